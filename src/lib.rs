@@ -68,9 +68,9 @@ mod standard_registry;
 pub mod node {
     #![doc = include_str!("node/README.md")]
     pub use pessimist_node::{
-        Badge, Cluster, Ctx, Datum, Disk, Effect, Fact, Key, Kinds, LocalSpan, LocalTime, Log, MapEntry, Move, Node,
-        NodeId, Op, Operation, OperationId, Outcome, Refusal, Retry, Rights, Signed, SortedMap, SortedSet, Stamp,
-        Step, THE_LOG, Transaction, Value, digest, node_value,
+        Badge, Cluster, ConditionFunction, Ctx, Datum, Disk, Effect, Fact, GlobalState, Key, Kinds, LocalSpan,
+        LocalTime, Log, MapEntry, MessageInFlight, Move, Node, NodeId, Op, Operation, OperationId, Outcome, Refusal,
+        Retry, Rights, Signed, SortedMap, SortedSet, Stamp, Step, THE_LOG, Transaction, Value, digest, node_value,
     };
 
     #[doc(hidden)]

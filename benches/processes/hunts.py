@@ -1,7 +1,7 @@
 """Measures the CPU time to the first failure on one thread: of today's `hunt`, and of a baseline's `sweep` and `hunt`.
 
 The time of a method is all its time, divided by its failures. Without a failure, that is only a lower limit, which is marked with `>`.
-Today's hunt is stopped at its line FOUND, before it shrinks. The bugs are those in benches/planted/bugs.tsv and in tests/published.
+Today's hunt is stopped at its line LOOKED AT, before it shrinks. The bugs are those in benches/planted/bugs.tsv and in tests/published.
 The baseline's hunt ignores the fault model, so its find of a published bug counts only if the fixed protocol passes that run.
 Each core measures one bug at a time.
 """
@@ -25,6 +25,7 @@ from typing import NamedTuple
 
 from cpu import ROOT
 
+FIND = re.compile(r"\n(FOUND|LOOKED AT) ")  # These hunts have so many runs that only a find ends them.
 WITHOUT_FAULTS = ["vote-not-persisted", "commits-old-term", "replies-before-sync"]
 
 
@@ -115,7 +116,7 @@ def hunted(program: str, words: list[str], wanted: int, most: float, tries_fix: 
         with tempfile.TemporaryDirectory() as folder:
             find = Path(folder, "found.ron")
             seconds, output = run([*command, "--out", str(find)], most - effort.seconds, awaits_file=tries_fix)
-            is_found = "\nFOUND " in output and not (tries_fix and fails_with_fix(program, find, words[1:]))
+            is_found = bool(FIND.search(output)) and not (tries_fix and fails_with_fix(program, find, words[1:]))
         effort = Effort(effort.seconds + seconds, effort.failures + is_found)
         if effort.seconds >= most:
             break
@@ -140,16 +141,16 @@ def swept(program: str, words: list[str], wanted: int, most: float) -> Effort:
 
 
 def run(command: list[str], most: float, awaits_file: bool = False) -> tuple[float, str]:
-    """Runs a command until it ends, prints FOUND, or has used this CPU time. Returns that time and its output."""
+    """Runs a command until it ends, prints that it has a find, or has used this CPU time. Returns that time and its output."""
     with tempfile.NamedTemporaryFile() as file:
         process = subprocess.Popen([*command, "--jobs", "1"], stdout=file, stderr=file)
         seconds, output = 0.0, ""
-        while seconds < most and "\nFOUND " not in output and process.poll() is None:
+        while seconds < most and not FIND.search(output) and process.poll() is None:
             time.sleep(0.02 + seconds / 20)
             seconds = max(seconds, cpu_seconds(process.pid))
             output = Path(file.name).read_text()
         output = Path(file.name).read_text()
-        if awaits_file and "\nFOUND " in output:
+        if awaits_file and FIND.search(output):
             process.wait()
         if process.poll() not in (None, 0, 1):
             raise SystemExit(f"{' '.join(command)} has failed:\n{output}")

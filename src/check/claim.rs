@@ -111,6 +111,14 @@ pub enum Since {
     Failure(String),
 }
 
+/// The label that stands for the end of the run, written `End`. The released [`Since`] cannot get a variant, and no other label has a `~`.
+const END: &str = "~end";
+
+/// Returns whether a moment is the end of the run.
+pub fn is_end(since: &Since) -> bool {
+    since.label() == END
+}
+
 impl Since {
     /// Returns the label.
     pub fn label(&self) -> &str {
@@ -124,6 +132,7 @@ impl Since {
 impl fmt::Display for Since {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
+            _ if is_end(self) => f.write_str("the end"),
             Since::Beginning(label) => write!(f, "{label:?}"),
             Since::End(label) => write!(f, "the end of {label:?}"),
             Since::Success(label) => write!(f, "the success of {label:?}"),
@@ -133,7 +142,7 @@ impl fmt::Display for Since {
 }
 
 shapes! {
-    Since: "a label in quotes, or Ended(\"label\"), Ok(\"label\") or Failed(\"label\")";
+    Since: "a label in quotes, End, or Ended(\"label\"), Ok(\"label\") or Failed(\"label\")";
 
     fn visit_str<E: de::Error>(self, label: &str) -> Result<Since, E> {
         Ok(Since::Beginning(label.to_owned()))
@@ -142,11 +151,13 @@ shapes! {
     fn visit_enum<A: de::EnumAccess<'de>>(self, access: A) -> Result<Since, A::Error> {
         #[derive(Deserialize)]
         enum Word {
+            End,
             Ended(String),
             Ok(String),
             Failed(String),
         }
         Word::deserialize(EnumAccessDeserializer::new(access)).map(|word| match word {
+            Word::End => Since::Beginning(END.to_owned()),
             Word::Ended(label) => Since::End(label),
             Word::Ok(label) => Since::Success(label),
             Word::Failed(label) => Since::Failure(label),

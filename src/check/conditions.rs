@@ -1,6 +1,6 @@
 //! Conditions in claims, followed through a run.
 
-use crate::claim::Invariant;
+use crate::claim::{Claim, Invariant, State};
 use crate::history::{History, Moment};
 use crate::judge::Judge;
 use crate::measures::table::COUNTED;
@@ -8,7 +8,7 @@ use crate::replicas::holdings;
 use crate::verdict::{Finding, Miss};
 use pessimist_condition::{
     Condition, Followed, NO_INSTANCE, Names, Observed, Problem, Source, Step, Steps, about_facts, formula_of,
-    undeclared_words,
+    parse_as_function, undeclared_words,
 };
 use pessimist_node::{Badge, Cluster, Event, EventId, Fact, Node, NodeId, SimTime, What};
 use pessimist_trace::Instants;
@@ -41,6 +41,20 @@ pub fn set_observed(judge: &mut Judge, observed: Vec<Observed>) {
 
 pub fn observed(judge: &Judge) -> &[Observed] {
     judge.conditions.as_ref().map_or(&[], |conditions| &conditions.observed)
+}
+
+/// Returns the text of the condition that a claim is about.
+pub fn condition_of(claim: &Claim) -> Option<&str> {
+    match claim {
+        Claim::Always(Invariant { that, .. }) | Claim::Eventually { that: State::Meets(that), .. } => Some(that),
+        _ => None,
+    }
+}
+
+/// Returns whether a claim names a function that has raised an error in the run.
+pub fn has_failed_function(judge: &Judge, claim: &Claim) -> bool {
+    condition_of(claim)
+        .is_some_and(|text| matches!(judge.formula_steps(text), Some(Err(_))) && parse_as_function(text).is_some())
 }
 
 /// The values of measures at one moment.

@@ -37,17 +37,20 @@ mod tests;
 
 #[doc(hidden)]
 pub use choices::CHOICES;
-pub use claim::{Answer, Claim, Invariant, Measure, Property, Question, Since, State};
+pub use claim::{Answer, Claim, Invariant, Measure, Property, Question, Since, State, is_end};
 pub use client_history::counter::Counter;
 pub use client_history::pages::headline::of_count as headline_above_picture;
-pub use conditions::{condition, observed, set_observed};
+pub use conditions::{condition, condition_of, has_failed_function, observed, set_observed};
 pub use coverage::{Coverage, Feature};
 pub use history::{Ending, FaultHistory, History, Leadership, Moment, OperationHistory};
 pub use judge::damaged_lines::{DamagedLine, LineKind};
 pub use judge::majorities::{UnelectedLeader, unelected_leader};
 pub use judge::outcomes::{outcomes, was_asked};
 pub use judge::service::{Gap, Missing, judge_of_service};
-pub use judge::skipped::{FaultOrigin, Skip, fault_origins, set_fault_origins, set_skipped_faults, skipped_faults};
+pub use judge::skipped::{
+    FaultOrigin, RunDetails, Skip, fault_origins, run_details, run_details_mut, set_fault_origins,
+    set_skipped_faults, skipped_faults,
+};
 pub use judge::workloads::final_reads::RECOVERY;
 pub use judge::{Judge, is_required_by_default, mark_quiet, notes_among, set_maelstrom_rules};
 pub use macros::shapes;
@@ -55,5 +58,8 @@ pub use measures::table::COUNTED;
 pub use measures::{Measures, Meter, Traffic};
 pub use property::deciders;
 pub use transactions::assumption::Assumption;
-pub use verdict::{Miss, Ruling, Verdict, doubt, is_momentary, lack, miss, result_of_question, unseen};
+pub use verdict::{
+    Miss, Ruling, TRUE_FROM_START, Verdict, deciding_event, doubt, is_momentary, is_true_from_start, lack, miss,
+    result_of_question, unseen,
+};
 pub use violation::Violation;

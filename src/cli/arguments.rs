@@ -2,6 +2,7 @@
 //! help texts.
 
 use crate::commands::*;
+use crate::files::regression::TestOption;
 use crate::files::service_log::promise;
 use crate::overview;
 use crate::shell::{enable_escapes, without_single_quotes};
@@ -122,10 +123,18 @@ pub enum Command {
         #[command(flatten)]
         hunt: hunt::Hunt,
         #[command(flatten)]
+        test: TestOption,
+        #[command(flatten)]
         bin: BinOption,
     },
     /// Search every possible order of events, up to a limit
-    Explore(explore::Explore),
+    #[group(skip)]
+    Explore {
+        #[command(flatten)]
+        explore: explore::Explore,
+        #[command(flatten)]
+        test: TestOption,
+    },
     /// Prove that conditions always hold, or show what breaks them
     #[command(after_help = prove::AFTER_HELP)]
     Prove(prove::Prove),
@@ -134,6 +143,8 @@ pub enum Command {
     Shrink {
         #[command(flatten)]
         shrink: shrink::Shrink,
+        #[command(flatten)]
+        test: TestOption,
         #[command(flatten)]
         bin: BinOption,
     },

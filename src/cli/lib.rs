@@ -119,10 +119,10 @@ fn dispatch(invocation: Invocation, command: Option<arguments::Command>, ascii: 
         Maelstrom(maelstrom) => maelstrom::maelstrom(&invocation, &maelstrom),
         Sweep { sweep, bin } => sweep::sweep(&invocation.start(bin)?, &sweep),
         Merge { merge, reports } => merge::merge(&invocation, &merge, reports.reports.as_deref()),
-        Hunt { hunt, bin } => hunt::hunt(&invocation.start(bin)?, &hunt),
-        Explore(explore) => explore::explore(&invocation.start_program()?, &explore),
+        Hunt { hunt, test, bin } => hunt::hunt(&invocation.start(bin)?, &hunt, &test),
+        Explore { explore, test } => explore::explore(&invocation.start_program()?, &explore, &test),
         Prove(prove) => prove::prove(&invocation.start_program()?, &prove),
-        Shrink { shrink, bin } => shrink::shrink(&invocation.start(bin)?, &shrink),
+        Shrink { shrink, test, bin } => shrink::shrink(&invocation.start(bin)?, &shrink, &test),
         WhyNot { why, bin, promises, files } => {
             why::why_not(&invocation.with_log(&files.log, &promises.promise).start(bin)?, &why)
         }

@@ -27,7 +27,8 @@ pub use formula::{
 pub use logic::{Combined, Logic, Relation, Value};
 pub use parser::{Names, Problem};
 pub use states::{
-    NO_INSTANCE, about_facts, also_as_formula, counts_note, formula_of, parse_as_formula, undeclared_words,
+    NO_INSTANCE, about_facts, also_as_formula, counts_note, formula_of, is_function, parse_as_formula,
+    parse_as_function, undeclared_words,
 };
 pub use types::ROLES;
 

@@ -303,7 +303,9 @@ impl<'a> Parser<'a> {
             () => {
                 let keys = self.names.keys.iter().flatten().map(String::as_str);
                 let known = FIELDS.iter().copied().filter(|field| *field != "clock").chain(keys);
-                return Err(Problem::unknown("field or key", field, index, known));
+                let mut problem = Problem::unknown("key", field, index, known);
+                problem.message += ", and fields of states cannot be read here";
+                return Err(problem);
             }
         };
         Ok((Subject::Of(node.filter(|_| over.is_none()), attribute), over))

@@ -9,6 +9,16 @@ pub fn parse_as_formula(text: &str, cluster: &Cluster) -> Result<Condition, Box<
     Ok(Condition { text: text.trim().into(), logic: Logic::All(Vec::new()), changes: Vec::new(), formula })
 }
 
+/// Returns the condition that a function of the protocol judges, if the text is a single name.
+pub fn parse_as_function(text: &str) -> Option<Condition> {
+    let formula = Some(Formula::function(text)?);
+    Some(Condition { text: text.trim().into(), logic: Logic::All(Vec::new()), changes: Vec::new(), formula })
+}
+
+pub fn is_function(condition: &Condition) -> bool {
+    formula_of(condition).is_some_and(Formula::is_function)
+}
+
 /// Makes a condition about nothing but roles and terms a formula too. Then `n1.term` is the same as in `each a: a.term`, and facts
 /// decide only if no states are known.
 pub fn also_as_formula(condition: Condition, cluster: &Cluster) -> Condition {

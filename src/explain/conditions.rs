@@ -1,12 +1,18 @@
 //! Conditions on a recorded run.
 
 use crate::lists::sorted_distinct;
-use pessimist_condition::{Condition, Followed, Names, Problem, formula_of};
+use pessimist_condition::{Condition, Followed, Names, Problem, formula_of, parse_as_function};
 use pessimist_node::{EventId, Fact, Op};
 use pessimist_trace::{EventKind, Trace};
 
+const WITH_STATES: &str = "use it after r in the debugger, or in  expect: [Eventually(that: ..)]";
+
 /// Parses a condition that names only what the trace has. `has_states`: the fields of nodes' states are known as well.
 pub fn condition_in(trace: &Trace, text: &str, has_states: bool) -> Result<Condition, Box<Problem>> {
+    if let Some(function) = parse_as_function(text).filter(|_| has_states) {
+        return Ok(function);
+    }
+
     let operations = || trace.operations().iter().map(|record| &record.operation.op);
     let is_own = |op: &Op| matches!(op, Op::Do(..)) && op.transaction().is_none();
     let stored = trace.ids().filter_map(|id| match trace.fact(id) {
@@ -19,19 +25,18 @@ pub fn condition_in(trace: &Trace, text: &str, has_states: bool) -> Result<Condi
     };
     let faults = trace.faults().iter().filter_map(|record| record.label.as_deref());
     let labels = faults.chain(trace.operations().iter().filter_map(|record| record.label.as_deref()));
-    let condition = Condition::parse(
-        text,
-        &Names {
-            cluster: trace.cluster(),
-            keys: Some(keys),
-            labels: Some(labels.map(str::to_owned).collect()),
-            measures: Vec::new(),
-            has_states,
-        },
-    )?;
+    let labels = Some(labels.map(str::to_owned).collect());
+    let names = Names { cluster: trace.cluster(), keys: Some(keys), labels, measures: Vec::new(), has_states };
+    let condition = Condition::parse(text, &names).map_err(|mut problem| {
+        if !has_states && text[..problem.span.start].ends_with('.') {
+            problem.label = WITH_STATES.to_owned();
+        }
+        problem
+    })?;
+
     if formula_of(&condition).is_some() && !has_states {
         let message = "this condition needs the states of nodes, and here only facts are known".to_owned();
-        let label = "use it after r in the debugger, or in  expect: [Eventually(that: ..)]".to_owned();
+        let label = WITH_STATES.to_owned();
         return Err(Box::new(Problem { message, span: 0..text.len(), label, ..Problem::default() }));
     }
     Ok(condition)

@@ -2,7 +2,7 @@
 
 use pessimist_check::watch::{Goal, JUDGED};
 use pessimist_check::{Claim, Invariant, Property, State, condition};
-use pessimist_condition::{Formula, formula_of};
+use pessimist_condition::{Formula, formula_of, parse_as_function};
 use pessimist_kernel::search::Network;
 use pessimist_kernel::{Action, CLIENTS, LinkAction, MessageAction, NodeAction, NodeSelector, Plan, Trigger};
 use pessimist_node::{NodeId, OperationId, Retry, SortedMap, SortedSet, first_contact, quoted};
@@ -146,7 +146,9 @@ fn use_of_condition(scenario: &Scenario, invariant: &Invariant) -> Use {
     if scenario.exploration.invariants.iter().any(|searched| searched.text() == invariant.that.trim()) {
         return Use::Used;
     }
-    let Ok(parsed) = condition(&invariant.that, &scenario.plan.cluster) else { return Use::Impossible };
+    let parsed =
+        parse_as_function(&invariant.that).or_else(|| condition(&invariant.that, &scenario.plan.cluster).ok());
+    let Some(parsed) = parsed else { return Use::Impossible };
     if invariant.after.is_some() || parsed.beyond_searches().is_some() {
         return Use::Impossible;
     }

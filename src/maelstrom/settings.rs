@@ -109,6 +109,7 @@ pub fn with_bin(registry: Registry, bin: &Bin) -> Registry {
         program: bin.name().to_owned(),
         messages: vec![ANY_KIND],
         timers: Timer::kinds(),
+        handlers: Default::default(),
         settings: Vec::new(),
         turns: None,
         read: Box::new(move |node| {

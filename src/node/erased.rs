@@ -5,6 +5,7 @@
 
 use super::{Badge, Cluster, Ctx, Disk, Effect, Kinds, Move, Node, NodeId, Operation, Value, kind_of};
 use crate::GuessedLog;
+use crate::condition::{ConditionFunction, GlobalState, MessageInFlight};
 use crate::field::FieldValue;
 use crate::time::LeaseEnd;
 use crate::wire::Wire;
@@ -299,6 +300,7 @@ trait Protocol: Any + Send + Sync {
     fn blank_disk(&self) -> ErasedDisk;
     fn starts_processes(&self) -> bool;
     fn prints_notes(&self) -> bool;
+    fn conditions(&self) -> Vec<ConditionFunction<Erased>>;
     fn written(&self) -> &dyn erased_serde::Serialize;
 }
 
@@ -321,9 +323,28 @@ impl<N: Node> Protocol for Settings<N> {
         N::prints_notes(&self.0)
     }
 
+    fn conditions(&self) -> Vec<ConditionFunction<Erased>> {
+        N::conditions(&self.0).into_iter().map(erased_condition).collect()
+    }
+
     fn written(&self) -> &dyn erased_serde::Serialize {
         &self.0
     }
+}
+
+fn erased_condition<N: Node>(condition: ConditionFunction<N>) -> ConditionFunction<Erased> {
+    let ConditionFunction { name, reads_messages, words, function } = condition;
+    let erased = ConditionFunction::<Erased>::from_function(name, move |state| {
+        let mut original = GlobalState { cluster: state.cluster, nodes: Default::default(), in_flight: Vec::new() };
+        for (name, node) in state.nodes.iter() {
+            original.nodes.insert(*name, real(&*node.0));
+        }
+        for &MessageInFlight { from, to, message } in &state.in_flight {
+            original.in_flight.push(MessageInFlight { from, to, message: real(&*message.0) });
+        }
+        function(&original)
+    });
+    ConditionFunction { reads_messages, words, ..erased }
 }
 
 /// The protocol to run and its settings.
@@ -372,6 +393,10 @@ impl Node for Erased {
 
     fn prints_notes(config: &ErasedConfig) -> bool {
         config.0.prints_notes()
+    }
+
+    fn conditions(config: &ErasedConfig) -> Vec<ConditionFunction<Self>> {
+        config.0.conditions()
     }
 
     fn boot(ctx: &mut Ctx<Self>, config: &ErasedConfig, disk: &ErasedDisk) -> Self {

@@ -4,6 +4,7 @@
 mod ballots;
 mod catalog;
 mod cluster;
+mod condition;
 mod copy_on_write;
 mod ctx;
 mod derived;
@@ -35,6 +36,7 @@ pub use cluster::{
     Cluster, ClusterError, Group, NodeId, chosen_server, cluster_of_hosts, first_contact, group_indexes, is_contact,
     starts_late, with_chosen_servers, with_contacts, with_late_nodes, with_words, words_of,
 };
+pub use condition::{ConditionFunction, FunctionResult, GlobalState, MessageInFlight};
 pub use copy_on_write::CopyOnWrite;
 pub use ctx::{ClockReading, Ctx, Effect, in_run, locator_of, reserve_effects, with_locator};
 pub use derived::{FactKind, fault_heading, fault_links, fault_message};
@@ -53,7 +55,7 @@ pub use places::{Locator, SourceLine, StepPlaces};
 pub use shared_sort::SharedSort;
 pub use signed::Signed;
 pub use sink::{Event, EventId, LossReason, Observation, Sink, Watcher, What};
-pub use sorted::{MapEntry, SortedMap, SortedSet};
+pub use sorted::{MapEntry, SET_MARK, SortedMap, SortedSet, with_marked_sets};
 pub use stable_hash::{StableHasher, WideHasher, digest, fingerprint};
 pub use time::{LeaseEnd, LocalSpan, LocalTime, SimSpan, SimTime, Stamp};
 pub use transaction::{Step, Transaction, read_keys, rename_keys, steps_in_short, sum_of, with_changed_steps};
@@ -146,6 +148,11 @@ pub trait Node: Value {
     /// client. The error says why clients have no choice, for example because only the leader answers.
     fn contacts<'a>(_config: &Self::Config, _cluster: &'a Cluster) -> Result<&'a [NodeId], &'static str> {
         Err("its clients have no choice")
+    }
+
+    /// Returns the conditions that scenarios can name in `Always` and `Eventually`. Each is a function of all nodes and messages.
+    fn conditions(_config: &Self::Config) -> Vec<ConditionFunction<Self>> {
+        Vec::new()
     }
 
     /// Returns a short label that people see next to the node: its role, and its term if it has one.

@@ -537,8 +537,27 @@ impl<K: Serialize, V: Serialize> Serialize for SortedMap<K, V> {
     }
 }
 
+/// The name of the variant as which [`with_marked_sets`] writes a set.
+pub const SET_MARK: &str = "$set";
+
+thread_local! {
+    static MARKS_SETS: std::cell::Cell<bool> = const { std::cell::Cell::new(false) };
+}
+
+/// Lets a human-readable serializer tell sets from lists. Serde has one form for both, and other serializers must still get that form.
+pub fn with_marked_sets<R>(serialize: impl FnOnce() -> R) -> R {
+    let before = MARKS_SETS.replace(true);
+    let result = serialize();
+    MARKS_SETS.set(before);
+    result
+}
+
 impl<T: Serialize> Serialize for SortedSet<T> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        if serializer.is_human_readable() && MARKS_SETS.get() {
+            return serializer.serialize_newtype_variant("SortedSet", 0, SET_MARK, &self.iter().collect::<Vec<_>>());
+        }
+
         let mut sequence = serializer.serialize_seq(Some(self.len()))?;
         for value in &self.0 {
             sequence.serialize_element(value)?;

@@ -2,6 +2,7 @@
 //! round trip to another process costs more than a step, and leaves both processes with cold caches.
 
 use crate::answer::Answer;
+use crate::conditions::Call;
 use crate::node::Context;
 use crate::question::{Input, Question};
 use crate::record::Record;
@@ -62,6 +63,7 @@ enum OwnedInput {
     Message(NodeId, Record),
     Timer(Record),
     Operation(Operation),
+    Condition(Call),
 }
 
 impl Waiting {
@@ -77,6 +79,7 @@ impl Waiting {
                 Input::Message(from, message) => OwnedInput::Message(from, message.clone()),
                 Input::Timer(timer) => OwnedInput::Timer(timer.clone()),
                 Input::Operation(operation) => OwnedInput::Operation(operation.clone()),
+                Input::Condition(call) => OwnedInput::Condition(call.clone()),
             },
             chosen: question.chosen.clone(),
             clock: question.clock,
@@ -95,6 +98,7 @@ impl Waiting {
                 OwnedInput::Message(from, message) => Input::Message(*from, message),
                 OwnedInput::Timer(timer) => Input::Timer(timer),
                 OwnedInput::Operation(operation) => Input::Operation(operation),
+                OwnedInput::Condition(call) => Input::Condition(call),
             },
             chosen: self.chosen.clone(),
             clock: self.clock,

@@ -1,12 +1,14 @@
 //! A program's first answer, in which it declares its protocols.
 
 use crate::changes::Keeps;
+use crate::conditions::DeclaredCondition;
 use crate::data::{Data, Read};
 use crate::json::{self, refuse};
 use crate::record::{Kind, Name, Names};
 use crate::{FORMAT_VERSION, client};
 use pessimist_kernel::CLIENTS;
 use pessimist_node::{Cluster, NodeId, SortedMap, SortedSet};
+use pessimist_scenario::Handlers;
 use serde_json::Value as Json;
 
 /// The name of a protocol that has none. In a scenario, it also stands for the only protocol of a program.
@@ -14,6 +16,7 @@ pub const UNNAMED: &str = "Program";
 
 pub struct Declaration {
     pub protocols: Vec<Protocol>,
+    pub conditions: Vec<DeclaredCondition>,
     pub keeps: Keeps,
     /// Whether it wants steps as [frames](crate::frame).
     pub has_frames: bool,
@@ -28,6 +31,7 @@ pub struct Protocol {
     /// The kinds of messages and timers, with those of the built-in client.
     pub messages: SortedSet<&'static str>,
     pub timers: SortedSet<&'static str>,
+    pub handlers: Handlers,
     /// The groups whose nodes run the program; empty if all do, except the clients.
     pub groups: Vec<&'static str>,
     /// The settings with their defaults; `None` if the program accepts any.
@@ -55,7 +59,9 @@ impl Declaration {
         };
         let has_frames = answer["frames"] == true;
         let has_batches = answer[if has_frames { "batches" } else { "tabs" }] == true;
-        Ok(Declaration { protocols, keeps, has_frames, has_batches, hint })
+        let conditions = answer.get("conditions").map_or(Ok(&[][..]), json::items)?;
+        let conditions = conditions.iter().map(|it| DeclaredCondition::read(it, names)).collect::<Read<_>>()?;
+        Ok(Declaration { protocols, conditions, keeps, has_frames, has_batches, hint })
     }
 }
 
@@ -74,6 +80,7 @@ impl Protocol {
             name: declared.get("name").map_or(Ok(UNNAMED), name)?,
             messages: all("messages")?.into_iter().chain(client::MESSAGES).collect(),
             timers: all("timers")?.into_iter().chain(client::TIMERS).collect(),
+            handlers: Handlers::new(all("messages")?, all("timers")?),
             groups: all("groups")?,
             settings: match &declared["settings"] {
                 Json::Null => None,

@@ -4,6 +4,7 @@
 //! programs" describes questions and answers. This module writes questions, and [`crate::pickle`] reads answers.
 
 use crate::changes::{self, Form, Keeps};
+use crate::conditions::Call;
 use crate::data::{Data, Read};
 use crate::list::List;
 use crate::memory::ByPrint;
@@ -230,6 +231,7 @@ impl Writer<'_> {
     /// Writes the name of the handler, its arguments and its fields.
     fn call(&mut self, question: &Question<'_>) -> &mut Self {
         match question.input {
+            Input::Condition(call) => self.name(call.name).arguments(call).raw(&[op::EMPTY_DICT]),
             Input::Boot(_) => self.name("boot").raw(&[op::EMPTY_TUPLE, op::EMPTY_DICT]),
             Input::Message(from, message) => self
                 .prefixed("on_", message.name())
@@ -244,6 +246,21 @@ impl Writer<'_> {
                 self.prefixed("do_", kind).int(operation.id.0.into()).raw(&[op::TUPLE1]).fields(&fields)
             }
         }
+    }
+
+    /// Writes the states and the messages that a condition gets.
+    fn arguments(&mut self, call: &Call) -> &mut Self {
+        self.raw(&[op::MARK, op::MARK]);
+        for (node, state) in &call.states {
+            self.data(&Data::Node(*node)).fields(state.fields());
+        }
+
+        self.raw(&[op::DICT, op::MARK]);
+        for (from, to, message) in &call.in_flight {
+            self.raw(&[op::MARK]).data(&Data::Node(*from)).data(&Data::Node(*to));
+            self.name(message.name()).fields(message.fields()).raw(&[op::TUPLE]);
+        }
+        self.raw(&[op::LIST, op::TUPLE])
     }
 
     /// Writes the state, and then the names of its fields that are changes.
@@ -274,6 +291,7 @@ impl Writer<'_> {
                 self.text("timeout").data(&timeout);
                 self.text("retry").data(&Data::Bool(operation.retry == Retry::UntilTimeout));
             }
+            Input::Condition(_) => _ = self.name("condition").raw(&[op::NEWTRUE]),
             Input::Message(..) | Input::Timer(_) => {}
         }
         if question.lane > 0 {

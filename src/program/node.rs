@@ -11,8 +11,8 @@ use crate::settings::Config;
 use crate::shared::Shared;
 use crate::text::printable;
 use pessimist_node::{
-    Badge, ClockReading, Cluster, Ctx, FieldValue, Node, NodeId, Operation, ProgramFailure, StepPlaces, fingerprint,
-    locator_of, reserve_effects,
+    Badge, ClockReading, Cluster, ConditionFunction, Ctx, FieldValue, Node, NodeId, Operation, ProgramFailure,
+    StepPlaces, fingerprint, locator_of, reserve_effects,
 };
 use serde::{Serialize, Serializer};
 use std::sync::Arc;
@@ -41,7 +41,7 @@ pub struct Context {
 }
 
 impl Context {
-    fn new(config: &Config, cluster: &Cluster) -> Context {
+    pub fn new(config: &Config, cluster: &Cluster) -> Context {
         let mut line = Line { text: String::from("\"protocol\":"), cluster };
         line.quoted(config.protocol().name).field("nodes").raw("{");
         for group in cluster.groups() {
@@ -112,6 +112,17 @@ fn locate_client(ctx: &mut Ctx<ProgramNode>) {
     }
 }
 
+impl ProgramNode {
+    /// Returns the state, unless this is a built-in client.
+    pub fn record(&self) -> Option<&Record> {
+        if let State::Program(record, _) = &self.state { Some(record) } else { None }
+    }
+
+    pub fn context(&self) -> &Arc<Context> {
+        &self.context.0
+    }
+}
+
 impl Node for ProgramNode {
     type Config = Config;
     type Msg = Record;
@@ -163,6 +174,10 @@ impl Node for ProgramNode {
                 client.on_operation(ctx, &self.context.0.config, &operation)
             }
         }
+    }
+
+    fn conditions(config: &Config) -> Vec<ConditionFunction<Self>> {
+        config.program.0.declaration.conditions.iter().map(|declared| declared.function(config)).collect()
     }
 
     fn prints_notes(_: &Config) -> bool {

@@ -4,6 +4,7 @@
 //! remembered. A program asks for them, and gets the question again.
 
 use crate::changes::{self, Keeps};
+use crate::conditions::Call;
 use crate::data::Data;
 use crate::json::Line;
 use crate::node::Context;
@@ -23,6 +24,8 @@ pub enum Input<'a> {
     Message(NodeId, &'a Record),
     Timer(&'a Record),
     Operation(&'a Operation),
+    /// No node takes a step: a function judges all of them.
+    Condition(&'a Call),
 }
 
 pub struct Question<'a> {
@@ -91,6 +94,7 @@ impl Question<'_> {
     fn write_input(&self, line: &mut Line<'_>) {
         let (on, record) = match self.input {
             Input::Boot(disk) => return write_fields(line.field("on").quoted("boot").field("disk"), disk.fields()),
+            Input::Condition(call) => return write_call(line, call),
             Input::Message(_, message) => ("message", message),
             Input::Timer(timer) => ("timer", timer),
             Input::Operation(operation) => {
@@ -106,7 +110,7 @@ impl Question<'_> {
                 line.field("id").data(&Data::Int(id.0.into())).field("timeout").data(&timeout);
                 line.field("retry").data(&Data::Bool(*retry == Retry::UntilTimeout));
             }
-            Input::Boot(_) | Input::Timer(_) => {}
+            Input::Boot(_) | Input::Timer(_) | Input::Condition(_) => {}
         }
     }
 
@@ -115,6 +119,7 @@ impl Question<'_> {
         let (me, shown) =
             (self.cluster.name(self.me), |record| cut(&outline_of(record, self.cluster).to_string(), 80));
         match self.input {
+            Input::Condition(call) => format!("the condition {} is judged", call.name),
             Input::Boot(_) => format!("{me} boots"),
             Input::Message(from, message) => format!("{me} gets {} from {}", shown(message), self.cluster.name(from)),
             Input::Timer(timer) => format!("the timer {} of {me} fires", shown(timer)),
@@ -123,6 +128,22 @@ impl Question<'_> {
             }
         }
     }
+}
+
+fn write_call(line: &mut Line<'_>, call: &Call) {
+    let cluster = line.cluster;
+    line.field("on").quoted("condition").field("kind").quoted(call.name).field("states").raw("{");
+    for (node, state) in &call.states {
+        write_fields(line.field(cluster.name(*node)), state.fields());
+    }
+
+    line.raw("}").field("in_flight").raw("[");
+    for (from, to, message) in &call.in_flight {
+        line.item().raw("{").field("from").data(&Data::Node(*from)).field("to").data(&Data::Node(*to));
+        write_fields(line.field("kind").quoted(message.name()).field("with"), message.fields());
+        line.raw("}");
+    }
+    line.raw("]");
 }
 
 pub fn write_fields(line: &mut Line<'_>, fields: &SortedMap<Name, Data>) {

@@ -72,6 +72,7 @@ fn shape(question: &Question<'_>, step: &Step) -> u128 {
     match question.input {
         Input::Message(_, record) | Input::Timer(record) => record.name().hash(&mut hasher),
         Input::Operation(operation) => discriminant(&operation.op).hash(&mut hasher),
+        Input::Condition(call) => call.name.hash(&mut hasher),
         Input::Boot(_) => {}
     }
     step.badge.role.hash(&mut hasher);

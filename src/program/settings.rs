@@ -54,6 +54,7 @@ pub fn with_program(mut registry: Registry, program: &Program) -> Registry {
             program: program.name().to_owned(),
             messages: protocol.messages.iter().copied().collect(),
             timers: protocol.timers.iter().copied().collect(),
+            handlers: protocol.handlers.clone(),
             settings: protocol.settings.iter().flatten().map(setting).collect(),
             read: Box::new(move |node| read(&program, index, node).map(ErasedConfig::new::<ProgramNode>)),
             turns: Some(resumable::<ProgramNode>),

@@ -2,6 +2,7 @@
 
 use crate::answer::Answer;
 use crate::batch;
+use crate::conditions::are_both_false;
 use crate::data::Read;
 use crate::declaration::Declaration;
 use crate::memory::{self, Memory};
@@ -94,8 +95,9 @@ impl Steps {
         };
         let hint = self.declaration.hint.as_deref();
         let failure = |(index, (question, first)): (usize, &(&Question<'_>, &Received))| {
-            (0..2)
-                .find_map(|time| repetition::failure(&first.answer, &again(2 * index + time), question.cluster, hint))
+            let answers = (0..2).map(|time| again(2 * index + time));
+            let mut others = answers.filter(|again| !are_both_false(question, [&first.answer, again]));
+            others.find_map(|again| repetition::failure(&first.answer, &again, question.cluster, hint))
         };
         steps.iter().enumerate().map(failure).collect()
     }

@@ -62,7 +62,7 @@ pub struct Film {
     intro: Option<String>,
     look: Option<String>,
     seed: u64,
-    /// The command that opens the log of a service, which a name and a seed do not describe.
+    /// The command that opens the run, if a name and a seed do not describe it: for a program, or the log of a service.
     #[serde(skip_serializing_if = "Option::is_none")]
     command: Option<String>,
     digest: Option<String>,
@@ -221,6 +221,12 @@ impl Film {
         judge: &(dyn Fn(u64) -> Option<CheckedRun> + Sync),
     ) -> Option<(String, String)> {
         frequency(question, judge).map(|frequency| (frequency.option().to_owned(), frequency.to_string()))
+    }
+
+    /// Sets the command with which a reader continues in the terminal.
+    #[doc(hidden)]
+    pub fn set_command(&mut self, command: String) {
+        self.command = Some(command);
     }
 
     pub fn title(&self) -> &str {

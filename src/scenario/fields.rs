@@ -71,3 +71,8 @@ pub fn lesson(scenario: &Scenario) -> Option<&str> {
 pub fn named_kinds(scenario: &Scenario) -> impl Iterator<Item = &str> {
     scenario.kinds.messages.iter().chain(&scenario.kinds.timers).map(|name| name.value.as_str())
 }
+
+/// Returns whether a scenario has `regression: true`. Its steps and faults come from a find, and need not all happen after a fix.
+pub fn is_regression_test(scenario: &Scenario) -> bool {
+    crate::language::file::later(&scenario.tree, "regression").ok().flatten().unwrap_or(false)
+}

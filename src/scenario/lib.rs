@@ -38,7 +38,8 @@ pub use changes::{
 pub use exclusions::{can_lose_messages, exclusion_note, exclusions_for, search_exclusion_note};
 pub use faults::FAULTS_HELP;
 pub use fields::{
-    choices, intro, invariant, lesson, named_kinds, only_for_searches, searched_conditions, shown, unchecked_note,
+    choices, intro, invariant, is_regression_test, lesson, named_kinds, only_for_searches, searched_conditions,
+    shown, unchecked_note,
 };
 pub use language::decode::decode_body;
 pub use language::file::names_of;
@@ -64,6 +65,7 @@ pub use resolve::schedule::{step_told, step_written};
 pub use resolve::work::operation_written;
 pub use run::branches::moved_branches;
 pub use run::excerpt::{ChangeForm, Excerpt};
+pub use run::handlers::Handlers;
 pub use run::live::{LiveRun, Sent, resumable};
 pub use run::located::Located;
 pub use run::model::Model;
@@ -78,8 +80,8 @@ pub use run::session::{Countdown, Flight, Follower, Inside, Moment, NodePicture,
 pub use run::simulated_session::Run;
 pub use run::skipped::{describe_skip, skip_notes};
 pub use run::stalls::{
-    Locator, Waiting, claimed_label, describe_recorded_stall, describe_stall, lacks_progress, missed_between,
-    stall_lines, waiting_for,
+    Locator, Waiting, claimed_label, deciding_step, describe_recorded_stall, describe_stall, lacks_progress,
+    missed_between, stall_lines, waiting_for,
 };
 pub use run::states::NodeState;
 pub use run::steered::{Arrival, SteeredRun, Stepped};

@@ -2,6 +2,7 @@
 
 mod classics;
 mod diagrams;
+mod functions;
 mod kernel;
 mod layers;
 mod replication;

@@ -49,7 +49,7 @@ use pessimist_trace::called;
 use raft::Raft;
 use service::Service;
 use siblings::Writes;
-use skipped::{FaultOrigin, Skip};
+use skipped::{FaultOrigin, RunDetails, Skip};
 use snapshot::Snapshots;
 use std::sync::Arc;
 use strong_convergence::StrongConvergence;
@@ -72,6 +72,7 @@ pub struct Judge {
     pub(super) snapshots: Snapshots,
     majorities: Majorities,
     skipped: Vec<(usize, Skip)>,
+    details: RunDetails,
     fault_origins: Vec<FaultOrigin>,
     /// The numbers of the scenario's questions that have come up.
     asked: Vec<usize>,
@@ -129,6 +130,7 @@ impl Judge {
             snapshots: Snapshots::default(),
             majorities: Majorities::new(cluster.len()),
             skipped: Vec::new(),
+            details: RunDetails::default(),
             fault_origins: Vec::new(),
             asked: Vec::new(),
             writes: CopyOnWrite::default(),

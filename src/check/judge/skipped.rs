@@ -64,3 +64,25 @@ pub fn skipped_faults(judge: &Judge) -> &[(usize, Skip)] {
 pub fn set_skipped_faults(judge: &mut Judge, skipped: Vec<(usize, Skip)>) {
     judge.skipped = skipped;
 }
+
+/// What else the simulator knows at the end of a run, and its events do not show.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct RunDetails {
+    /// Whether any handler has asked for the time.
+    pub has_read_clock: bool,
+    /// The number of steps in the schedule of a regression test that could not happen.
+    pub skipped_steps: usize,
+    /// The messages and timers whose handlers never ran, if coverage was measured.
+    pub idle_handlers: Option<Vec<String>>,
+}
+
+/// Returns the details of a run. One that was not simulated has the defaults.
+pub fn run_details(judge: &Judge) -> &RunDetails {
+    &judge.details
+}
+
+/// Returns the details for the simulator to fill in.
+pub fn run_details_mut(judge: &mut Judge) -> &mut RunDetails {
+    &mut judge.details
+}

@@ -3,11 +3,13 @@
 //! A property without evidence is neither kept nor violated. Its row in the table says what counts as one observation, and which facts a
 //! protocol must declare for there to be any.
 
+mod end;
 mod miss;
 mod omissions;
 mod operations;
 mod states;
 
+pub use end::{TRUE_FROM_START, deciding_event, is_true_from_start};
 pub use miss::{Miss, doubt, is_momentary, lack, miss};
 
 use crate::claim::{Answer, Claim, Measure};

@@ -1,7 +1,7 @@
 //! Claims about states that a run must reach in time: [`Claim::Eventually`](crate::Claim::Eventually).
 
-use super::{Finding, Miss, undeclared};
-use crate::claim::{Since, State};
+use super::{Finding, Miss, TRUE_FROM_START, undeclared};
+use crate::claim::{Since, State, is_end};
 use crate::history::{Ending, FaultHistory, History, Moment, OperationHistory, undoes};
 use crate::judge::Judge;
 use crate::replicas::holdings::Steps;
@@ -21,6 +21,10 @@ impl Judge {
         {
             return finding;
         }
+        if after.is_some_and(is_end) {
+            return self.find_at_end(that, end);
+        }
+
         let mut moments = after.map_or_else(|| vec![Moment::START], |since| self.due_moments(since, end));
         let mut from = after.map(|since| format!(" after {}", self.beginning(since))).unwrap_or_default();
         let mut outages = Vec::new();
@@ -51,13 +55,8 @@ impl Judge {
             let is_during = outages.iter().any(|outage| outage.covers(judged));
             let during = if is_during { ", judged during the fault" } else { "" };
             let Some(reached) = reached else {
-                if let Some((miss, why)) = self.unseen(that) {
-                    let text = format!("{claim}: {why}");
-                    let is_about_writes = miss == Miss::Unjudged && *that != State::HasLeader;
-                    return if is_about_writes { self.unseen_writes(text) } else { Finding::absent(miss, text) };
-                }
-                if let Some(omission) = self.omission_hiding(that) {
-                    return Finding::undecided(format!("{claim}: {omission}"));
+                if let Some(finding) = self.without_evidence(that, &claim) {
+                    return finding;
                 }
                 let text = match end > moment.time {
                     _ if self.is_quiet => format!("{claim}: not reached, and nothing more can happen{during}"),
@@ -80,8 +79,23 @@ impl Judge {
         }
         match slowest {
             None => Finding::never(&after.map(Since::to_string).unwrap_or_default()),
+            Some((_, event))
+                if after.is_none() && matches!(that, State::Meets(it) if self.is_true_from_start(it)) =>
+            {
+                Finding::held(format!("{claim}, but note: {TRUE_FROM_START}"), Some(event))
+            }
             Some((took, event)) => Finding::held(format!("{claim}: {}{caveat}", brief(took)), Some(event)),
         }
+    }
+
+    /// Returns the finding for a state that the facts of the run cannot show. `claim` begins its text.
+    pub(super) fn without_evidence(&self, that: &State, claim: &str) -> Option<Finding> {
+        let Some((miss, why)) = self.unseen(that) else {
+            return Some(Finding::undecided(format!("{claim}: {}", self.omission_hiding(that)?)));
+        };
+        let text = format!("{claim}: {why}");
+        let is_about_writes = miss == Miss::Unjudged && *that != State::HasLeader;
+        Some(if is_about_writes { self.unseen_writes(text) } else { Finding::absent(miss, text) })
     }
 
     /// Returns when the nodes first began to differ, if they were equal at time zero. Equal initial states show no convergence.
@@ -115,7 +129,7 @@ impl Judge {
     /// Returns the first moment from `after` on at which the run is in a state; `after` itself if it was in that state already.
     ///
     /// Once some node has applied an operation, the operation counts as applied for ever, whatever happens to the node.
-    fn first(&self, state: &State, after: Moment, end: SimTime) -> Option<Moment> {
+    pub(super) fn first(&self, state: &State, after: Moment, end: SimTime) -> Option<Moment> {
         match state {
             State::HasLeader => {
                 let lasting = |until: Option<Moment>| until.is_none_or(|until| until.event > after.event);
@@ -238,7 +252,7 @@ fn first_held(steps: Steps, after: Moment) -> Option<Moment> {
     held.then_some(after)
 }
 
-fn tell_state(state: &State) -> String {
+pub(super) fn tell_state(state: &State) -> String {
     match state {
         State::HasLeader => "leader".to_owned(),
         State::Ok(label) => format!("{label} ok"),

@@ -3,7 +3,8 @@
 use crate::arguments::Plain;
 use crate::error::{CliError, Exit};
 use crate::files::input::load_by_name;
-use crate::files::sink::{try_writing, write_file};
+use crate::files::regression::TestOption;
+use crate::files::sink::write_file;
 use crate::invocation::Invocation;
 use crate::output::{message, print};
 use crate::prepared_run::PreparedRun;
@@ -12,8 +13,8 @@ use clap::{Args, ValueEnum};
 use pessimist_explain::headed;
 use pessimist_explore::shrink::found_steps;
 use pessimist_explore::{
-    Ended, Found, Limits, Looked, Options, SearchStrategy, add_ignored_arrivals, is_undecided, limits_of, marks_in,
-    missing_field, search, search_omissions,
+    Ended, Found, Limits, Looked, Options, SearchStrategy, add_ignored_arrivals, failed_claim, is_undecided,
+    limits_of, marks_in, missing_field, search, search_omissions,
 };
 use pessimist_kernel::search::{Arrivals, Bounds, Flaw};
 use pessimist_report::search::SearchReport;
@@ -76,9 +77,9 @@ pub enum Manner {
     Walk,
 }
 
-pub fn explore(invocation: &Invocation, explore: &Explore) -> Result<Exit, CliError> {
+pub fn explore(invocation: &Invocation, explore: &Explore, test: &TestOption) -> Result<Exit, CliError> {
     let scenario = load_by_name(invocation, &explore.scenario, explore.variant.as_deref())?;
-    try_writing(&invocation.inputs, explore.out.as_deref())?;
+    test.check(invocation, explore.out.as_deref())?;
     let runner = invocation.registry.prepare(&scenario)?;
     let wanted = &scenario.exploration.wanted;
     let has_conditions = !searched_conditions(&scenario).is_empty();
@@ -165,6 +166,16 @@ pub fn explore(invocation: &Invocation, explore: &Explore) -> Result<Exit, CliEr
             &output.as_scenario(found, &command(invocation, explore, &output, &[])),
         )?;
     }
+    if let Some(found) = &report.found {
+        let again = command(invocation, explore, &output, &[]);
+        test.write(
+            invocation,
+            &scenario,
+            (&output.as_scenario(found, &again), failed_claim(output.searched())),
+            &again,
+        )?;
+    }
+
     let seconds = bar.seconds();
     message!(
         "{seconds:.1} s, {:.0} states per second; {:.1} bytes per visited state; {:.1} MB for waiting states",
@@ -182,7 +193,7 @@ pub fn explore(invocation: &Invocation, explore: &Explore) -> Result<Exit, CliEr
             });
             lines.extend(output.verdicts());
             if report.found.is_some() {
-                lines.extend(next(invocation, explore, &output));
+                lines.extend(next(invocation, explore, &output, test));
             }
             print(&lines.join("\n"))?;
         }
@@ -234,10 +245,12 @@ fn found_file(explore: &Explore) -> String {
 }
 
 /// Returns commands for the found run.
-fn next(invocation: &Invocation, explore: &Explore, output: &SearchReport) -> Vec<String> {
-    let path = found_file(explore);
-    let keep = explore.out.is_none().then(|| command(invocation, explore, output, &["--out", &path]));
+fn next(invocation: &Invocation, explore: &Explore, output: &SearchReport, test: &TestOption) -> Vec<String> {
+    let saved = explore.out.as_deref().or(test.file());
+    let path = saved.map_or_else(|| found_file(explore), |path| path.display().to_string());
+    let keep = saved.is_none().then(|| command(invocation, explore, output, &["--out", &path]));
     let commands =
         keep.into_iter().chain(["run", "view"].map(|command| invocation.printer.command(&[command, &path])));
-    [vec![String::new()], headed("NEXT  ", commands)].concat()
+    let as_test = test.suggestion(output.scenario, |more| command(invocation, explore, output, more));
+    [vec![String::new()], headed("NEXT  ", commands.chain(as_test))].concat()
 }

@@ -4,21 +4,26 @@ use super::shrink::extent;
 use crate::arguments::Plain;
 use crate::error::{CliError, Exit};
 use crate::files::input::load_by_name;
-use crate::files::sink::{try_writing, write_file};
+use crate::files::regression::TestOption;
+use crate::files::sink::write_file;
 use crate::invocation::Invocation;
 use crate::output::{message, print};
 use crate::prepared_run::PreparedRun;
 use crate::progress::{Progress, interrupted, interruptible, pool};
 use clap::Args;
-use pessimist_check::{Claim, State};
+use pessimist_check::{Claim, State, TRUE_FROM_START, condition_of, has_failed_function, is_true_from_start};
 use pessimist_explain::{UNCHECKED_HEAD, UNJUDGED_HEAD, headed};
 use pessimist_explore::Purpose;
 use pessimist_explore::hunt::{self, Find, HuntDetails, Hunted, describe_model, hunt_with_details};
-use pessimist_explore::shrink::{Shrunk, Stand, expected_failure, shrink_checked};
+use pessimist_explore::shrink::{Goal, Shrunk, Stand, expected_failure, shrink_checked};
+use pessimist_node::describe_failure;
 use pessimist_report::with_variant;
-use pessimist_scenario::{Registry, Scenario, exclusion_note, expecting_no_violation, only_for_searches};
+use pessimist_scenario::{
+    Expectation, RecordedRun, Registry, Runner, Scenario, exclusion_note, expecting_no_violation, only_for_searches,
+};
 use pessimist_trace::{count_of, grouped, hung};
 use serde_json::json;
+use std::cell::LazyCell;
 use std::path::PathBuf;
 
 /// Maximum work to shrink a find. Our choice: a second in Rust, and some seconds in Python. The command `shrink` does more.
@@ -27,11 +32,8 @@ const SHRINK_WORK: u64 = 250_000;
 /// Number of smaller runs that are tried in any case, however long they are: our choice.
 const SHRINK_TRIES: u64 = 150;
 
-/// Maximum number of steps that are listed: our choice. Of a longer run, only the reason is shown.
-const MOST_STEPS: usize = 60;
-
-const CONDITION_ADVICE: &str = "to hunt with a condition in Eventually, write each fault with `every`, and with `lasting` or `times`. \
-    If you need `after`, let it name a later entry such as (label: \"quiet\", at: \"1s\", do: Mark). The condition must not read a time.";
+const CONDITION_ADVICE: &str =
+    "to hunt with a condition in Eventually, write `after: End`. The condition must not read a time.";
 
 #[derive(Args, Debug)]
 #[command(
@@ -67,10 +69,10 @@ pub struct Hunt {
     pub format: Plain,
 }
 
-pub fn hunt(invocation: &Invocation, hunt: &Hunt) -> Result<Exit, CliError> {
+pub fn hunt(invocation: &Invocation, hunt: &Hunt, test: &TestOption) -> Result<Exit, CliError> {
     let written = load_by_name(invocation, &hunt.scenario, hunt.variant.as_deref())?;
     let (scenario, sought) = with_a_goal(written);
-    try_writing(&invocation.inputs, hunt.out.as_deref())?;
+    test.check(invocation, hunt.out.as_deref())?;
     let runner = invocation.registry.prepare(&scenario)?;
     if scenario.plan.schedule.is_some() {
         let help = "Remove its field schedule, or search all orders of events with explore";
@@ -97,23 +99,31 @@ pub fn hunt(invocation: &Invocation, hunt: &Hunt) -> Result<Exit, CliError> {
     let (hunted, details) = hunted.map_err(|trouble| CliError::from_trouble(&scenario, trouble))?;
     let seconds = bar.seconds();
     if is_text {
-        print(&findings(&hunted).join("\n"))?;
+        print(&coverage(&hunted).join("\n"))?;
     }
 
     let find = details.find.as_ref();
     let shrunk = find.and_then(|find| interruptible(|| pool.install(|| shrink(registry, find))));
     let excluded = exclusion_note(find.map_or(&scenario, |find| &find.scenario), runner.as_ref());
     let notes = [excluded, find.and_then(|find| find.late_note.clone()), details.leader_note.clone()];
-    let notes = notes.into_iter().flatten().collect();
+    let mut notes: Vec<String> = notes.into_iter().flatten().collect();
+    if find.is_none() && !hunted.is_interrupted {
+        notes.extend(weak_claims(&scenario, &*runner, &details.unchecked));
+    }
     let report =
         HuntReport { invocation, scenario: &scenario, hunt, hunted: &hunted, details, shrunk, notes, sought };
     match hunt.format {
         Plain::Json => print(&report.json().to_string())?,
-        Plain::Text => print(&report.text()?.join("\n"))?,
+        Plain::Text => print(&report.text(test)?.join("\n"))?,
     }
     if let (Some(found), Some(path)) = (&report.details.find, &hunt.out) {
         write_file(&invocation.inputs, path, &report.as_scenario(found))?;
     }
+    if let Some(find) = &report.details.find {
+        let wish = find.goal.map(|goal| goal.wish(&find.scenario));
+        test.write(invocation, &scenario, (&report.as_scenario(find), wish), &report.command(hunt.seed, &[]))?;
+    }
+
     let shrinking =
         if hunted.found.is_some() { format!("; {:.1} s to shrink", bar.seconds() - seconds) } else { String::new() };
     message!(
@@ -150,32 +160,65 @@ fn heading(hunt: &Hunt, scenario: &Scenario) -> Vec<String> {
     lines
 }
 
-/// Says how much the hunt has covered, and what it has found.
-fn findings(hunted: &Hunted) -> Vec<String> {
+/// Says how much the hunt has covered.
+fn coverage(hunted: &Hunted) -> Vec<String> {
     let mut covered =
         format!("{}, {}", count_of(hunted.runs as usize, "run"), count_of(hunted.events as usize, "event"));
     if hunted.found.is_none() && hunted.features > 0 {
         covered += &format!(", {} kinds of states", grouped(hunted.features as u64));
     }
-    let mut lines = hung("LOOKED AT  ", &covered);
-    if let Some(prey) = &hunted.found {
-        // The error of a program has its own lines.
-        let mut told = prey.what.lines();
-        lines.extend(hung("FOUND  ", told.next().unwrap_or_default()).into_iter().chain(told.map(str::to_owned)));
-    }
-    lines
+    hung("LOOKED AT  ", &covered)
+}
+
+/// Names the expectations that say less in a hunt than a user may think.
+fn weak_claims(scenario: &Scenario, runner: &dyn Runner, unchecked: &[usize]) -> Vec<String> {
+    let run = LazyCell::new(|| runner.judge(scenario.plan.seed).ok());
+    let note = |Expectation { claim, text, .. }: &Expectation| match claim {
+        _ if hunt::succeeding_calls(claim).is_some() => {
+            Some(format!("{text}: in a hunt, each call only has to end, if only by a refusal or a timeout"))
+        }
+        Claim::Eventually { that: State::Meets(_), after: None, .. }
+            if is_true_from_start(&run.as_ref()?.judge, claim) =>
+        {
+            Some(format!("{text}: {TRUE_FROM_START}"))
+        }
+        _ => None,
+    };
+    let checked = scenario.expect.iter().enumerate().filter(|(index, _)| !unchecked.contains(index));
+    checked.filter_map(|(_, expectation)| note(expectation)).collect()
 }
 
 /// Returns `None` if the user interrupts it at its beginning.
 fn shrink(registry: &Registry, find: &Find) -> Option<Shrunk> {
     let bar = Progress::open_ended();
     let mut ask = |stand: Stand| {
-        bar.set_message(format!("shrinking: {} left", count_of(stand.left, "step")));
+        bar.set_message(format!("found a failure; shrinking: {} left", count_of(stand.left, "step")));
         (stand.work < SHRINK_WORK || stand.tries < SHRINK_TRIES) && !interrupted()
     };
     let shrunk = shrink_checked(registry, &find.scenario, find.goal, &find.keep, &mut ask);
     bar.clear();
     Some(shrunk.ok()?.0)
+}
+
+/// Describes a find with the events and values of its shrunk run.
+fn headline(find: &Find, shrunk: &RecordedRun) -> String {
+    let described = match find.goal {
+        None => shrunk.session.panic().map(|panic| describe_failure(&panic.text)),
+        Some(Goal::Broken(property)) => shrunk
+            .judge
+            .violation(property)
+            .map(|it| format!("BROKEN {} at {}: {}", it.name(), it.event, it.headline)),
+        Some(Goal::Missed(index)) => {
+            let claim = &find.scenario.expect[index].claim;
+            let head = match claim {
+                _ if has_failed_function(&shrunk.judge, claim) => "NOT JUDGED",
+                Claim::Always(_) => "MISSED Always",
+                _ => "MISSED Eventually",
+            };
+            Some(format!("{head}: {}", shrunk.judge.verdict(claim, shrunk.session.end()).text))
+        }
+    };
+    described.unwrap_or_else(|| find.prey.what.clone())
 }
 
 struct HuntReport<'a> {
@@ -251,38 +294,46 @@ impl HuntReport<'_> {
         lines
     }
 
-    fn text(&self) -> Result<Vec<String>, CliError> {
+    fn text(&self, test: &TestOption) -> Result<Vec<String>, CliError> {
         let notes = self.notes.iter().flat_map(|note| hung("NOTE  ", note));
         let Some(find) = &self.details.find else {
             return Ok(self.without_failure().into_iter().chain(notes).collect());
         };
-        let path = self.path();
-        let mut lines = Vec::new();
+        let saved = self.hunt.out.as_deref().or(test.file());
+        let path = saved.map_or("found.ron".to_owned(), |path| path.display().to_string());
+        let prepared = PreparedRun::from_text(self.invocation, &path, &self.as_scenario(find))?;
+        let opened = prepared.open_with_digest()?;
+
+        // The error of a program has its own lines.
+        let headline = headline(find, &opened);
+        let mut told = headline.lines();
+        let mut lines = hung("FOUND  ", told.next().unwrap_or_default());
+        lines.extend(told.map(str::to_owned));
+
+        let mut reason = prepared.first_violation(&opened, false);
+        // The line FOUND has the headline of a violation's report.
+        reason.drain(..reason.iter().position(|line| line.starts_with("  property")).unwrap_or(0));
+
+        // The chart of a condition has its values. For other states, only the last steps show what is missing.
+        let is_condition = matches!(find.goal, Some(Goal::Missed(index)) if condition_of(&find.scenario.expect[index].claim).is_some());
+        let stall = if is_condition && !reason.is_empty() { Vec::new() } else { prepared.stall(&opened) };
+        lines.extend([reason, stall].concat());
+
         if let Some(Shrunk { from, to, steps, .. }) = &self.shrunk {
             // A list of steps needs no fault to make a message late, so its faults are not comparable.
             let result = if steps.is_empty() { extent(*to) } else { count_of(steps.len(), "step") };
             lines.push(format!("SHRUNK  from {} to {result}", extent(*from)));
-            lines.push(String::new());
-            let steps = if steps.len() <= MOST_STEPS { &steps[..] } else { &[] };
-            lines.extend(steps.iter().zip(1..).flat_map(|(step, number)| hung(&format!("  {number:>3}  "), step)));
-            lines.extend(steps.first().map(|_| String::new()));
-        }
-        if find.goal.is_some() {
-            let prepared = PreparedRun::from_text(self.invocation, &path, &self.as_scenario(find))?;
-            let opened = prepared.open_with_digest()?;
-            lines.extend(prepared.first_violation(&opened, self.hunt.out.is_some()));
-            lines.extend(prepared.stall(&opened));
         }
         lines.extend(notes);
-        if self.hunt.out.is_none() {
-            lines.push(format!("KEEP IT  {}", self.command(self.hunt.seed, &["--out", &path])));
-        }
-        lines.extend(headed("NEXT  ", ["run", "view"].map(|verb| self.invocation.printer.command(&[verb, &path]))));
-        Ok(lines)
-    }
 
-    fn path(&self) -> String {
-        self.hunt.out.as_ref().map_or("found.ron".to_owned(), |path| path.display().to_string())
+        let again = |more: &[&str]| self.command(self.hunt.seed, more);
+        let mut next = Vec::from_iter(
+            saved.iter().flat_map(|_| ["run", "view"].map(|verb| self.invocation.printer.command(&[verb, &path]))),
+        );
+        next.extend(test.suggestion(self.scenario, again));
+        next.extend(saved.is_none().then(|| again(&["--out", &path])));
+        lines.extend(headed("NEXT  ", next));
+        Ok(lines)
     }
 
     fn command(&self, seed: u64, more: &[&str]) -> String {

@@ -3,13 +3,14 @@
 use crate::arguments::{Plain, Which};
 use crate::error::{CliError, Exit};
 use crate::files::input::load_by_name;
-use crate::files::sink::{try_writing, write_file};
+use crate::files::regression::TestOption;
+use crate::files::sink::write_file;
 use crate::invocation::Invocation;
 use crate::output::print;
 use crate::prepared_run::PreparedRun;
 use crate::progress::{Progress, interrupted, interruptible, pool};
 use clap::Args;
-use pessimist_check::{Claim, Property};
+use pessimist_check::{Claim, Property, run_details};
 use pessimist_explain::headed;
 use pessimist_explore::shrink::{
     Extent, Goal, Keep, Shrunk, Stand, shrink_checked, up_to_violation, without_negation,
@@ -19,7 +20,7 @@ use pessimist_explore::{Purpose, is_endless, test_notes, unjudged};
 use pessimist_maelstrom::with_listed_delays;
 use pessimist_report::with_variant;
 use pessimist_scenario::{CheckedRun, Failure, Scenario};
-use pessimist_trace::{count_of, grouped};
+use pessimist_trace::{count_of, grouped, hung};
 use serde_json::json;
 use std::path::PathBuf;
 
@@ -47,18 +48,21 @@ pub struct Shrink {
     pub out: Option<PathBuf>,
 }
 
-pub fn shrink(invocation: &Invocation, shrink: &Shrink) -> Result<Exit, CliError> {
+pub fn shrink(invocation: &Invocation, shrink: &Shrink, test: &TestOption) -> Result<Exit, CliError> {
     let mut scenario = load_by_name(invocation, &shrink.which.scenario, shrink.which.variant.as_deref())?;
-    try_writing(&invocation.inputs, shrink.out.as_deref())?;
+    test.check(invocation, shrink.out.as_deref())?;
     scenario.set_seed(shrink.which.seed.unwrap_or(scenario.plan.seed));
     let keep = Keep::named(&scenario, &shrink.keep).map_err(CliError::usage)?;
+    let is_find = is_find(&scenario);
     let again = command(invocation, shrink, &scenario, "run", &[]);
     let is_cut_first = invocation.bin.is_some() && shrink.promise.is_none() && shrink.keep.is_empty();
     let cut = is_cut_first.then(|| up_to_violation(&invocation.registry, &scenario)).flatten();
     let (cut, whole) = cut.unzip();
     let scenario = cut.unwrap_or(scenario);
     let scenario = with_saved_failure(invocation, &scenario).unwrap_or(scenario);
-    let goal = match invocation.registry.prepare(&scenario)?.judge(scenario.plan.seed) {
+    let judged = invocation.registry.prepare(&scenario)?.judge(scenario.plan.seed);
+    let keep = keep.for_run(is_find, judged.as_ref().is_ok_and(|run| run_details(&run.judge).has_read_clock));
+    let goal = match judged {
         Ok(run) if is_endless(run.over) && goal(shrink, &scenario, &run)?.is_none() => {
             return Err(CliError::from_trouble(&scenario, Trouble::Endless(run.over, run.end)));
         }
@@ -87,11 +91,20 @@ pub fn shrink(invocation: &Invocation, shrink: &Shrink) -> Result<Exit, CliError
     if let Some(path) = &shrink.out {
         write_file(&invocation.inputs, path, &report.text())?;
     }
+    let wish = goal.map(|goal| goal.wish(&scenario));
+    test.write(invocation, &scenario, (&shrunk.text, wish), &report.again(&[]))?;
+
     match shrink.format {
         Plain::Json => print(&report.json().to_string())?,
-        Plain::Text => print(&report.lines()?.join("\n"))?,
+        Plain::Text => print(&report.lines(test)?.join("\n"))?,
     }
     Ok(if shrunk.is_interrupted { Exit::Interrupted } else { Exit::Met })
+}
+
+/// Returns whether a scenario looks like the file of a hunt: it expects nothing but a failure, and is no lesson.
+fn is_find(scenario: &Scenario) -> bool {
+    matches!(&scenario.expect[..], [only] if matches!(only.claim, Claim::Not(_) | Claim::Violated(_)))
+        && scenario.look.is_none()
 }
 
 /// If a scenario shows the failure that it expects, as the files of `hunt` and `explore` do, returns one for which that is a failure.
@@ -164,6 +177,11 @@ struct ShrinkReport<'a> {
     correct: Option<Scenario>,
 }
 
+/// Lists the steps of a find that has no chart.
+fn numbered(steps: &[String]) -> Vec<String> {
+    steps.iter().zip(1..).flat_map(|(step, number)| hung(&format!("  {number:>3}  "), step)).collect()
+}
+
 pub(super) fn extent(extent: Extent) -> String {
     format!("{} and {}", count_of(extent.events, "event"), count_of(extent.faults, "fault"))
 }
@@ -194,22 +212,20 @@ impl ShrinkReport<'_> {
     /// Returns the minimal scenario, after comments that describe its origin.
     fn text(&self) -> String {
         let Shrunk { from, to, text, .. } = self.shrunk;
-        let origin = command(self.invocation, self.shrink, self.scenario, "shrink", &self.options());
+        let origin = self.again(&[]);
         let goal = self.failure();
         format!("// Made by: {origin}\n// In it {goal}. From {} to {}.\n{text}", extent(*from), extent(*to))
     }
 
-    /// Returns the options that the user gave in addition to the run.
-    fn options(&self) -> Vec<&str> {
+    /// Returns this command with more options.
+    fn again(&self, more: &[&str]) -> String {
         let property = self.shrink.promise.iter().flat_map(|name| ["--promise", name.as_str()]);
-        property.chain(self.shrink.keep.iter().flat_map(|name| ["--keep", name.as_str()])).collect()
+        let kept = self.shrink.keep.iter().flat_map(|name| ["--keep", name.as_str()]);
+        let options: Vec<&str> = property.chain(kept).chain(more.iter().copied()).collect();
+        command(self.invocation, self.shrink, self.scenario, "shrink", &options)
     }
 
-    fn path(&self) -> String {
-        self.shrink.out.as_ref().map_or("small.ron".to_owned(), |path| path.display().to_string())
-    }
-
-    fn lines(&self) -> Result<Vec<String>, CliError> {
+    fn lines(&self, test: &TestOption) -> Result<Vec<String>, CliError> {
         let Shrunk { from, to, tries, steps, is_interrupted, .. } = self.shrunk;
         let name = with_variant(&self.shrink.which.scenario, self.shrink.which.variant.as_deref());
         let mut lines = vec![
@@ -224,25 +240,27 @@ impl ShrinkReport<'_> {
             lines.push("       interrupted: this is the smallest so far".to_owned());
         }
         lines.push(String::new());
-        if steps.is_empty() {
+        let saved = self.shrink.out.as_deref().or(test.file());
+        let path = saved.map_or("small.ron".to_owned(), |path| path.display().to_string());
+        // After an interruption, do not make the user wait for another run.
+        let reason = match is_interrupted {
+            true => Vec::new(),
+            false => {
+                let prepared = PreparedRun::from_text(self.invocation, &path, &self.text())?;
+                prepared.first_violation(&prepared.open_with_digest()?, true)
+            }
+        };
+        if reason.is_empty() && steps.is_empty() {
             lines.extend(self.text().lines().map(str::to_owned));
         }
-        lines.extend(steps.iter().enumerate().map(|(index, step)| format!("  {:>3}  {step}", index + 1)));
-        lines.push(String::new());
-        let path = self.path();
-        if !*is_interrupted && self.goal.is_some() {
-            // After an interruption, do not make the user wait for another run.
-            let prepared = PreparedRun::from_text(self.invocation, &path, &self.text())?;
-            let opened = prepared.open_with_digest()?;
-            lines.extend(prepared.found_violation(&opened));
+        lines.extend(if reason.is_empty() { numbered(steps) } else { reason });
+
+        if saved.is_none() {
+            lines.push(format!("KEEP IT  {}", self.again(&["--out", &path])));
         }
-        if self.shrink.out.is_none() {
-            let mut more = self.options();
-            more.extend(["--out", &path]);
-            lines.push(format!("KEEP IT  {}", command(self.invocation, self.shrink, self.scenario, "shrink", &more)));
-        }
+        let as_test = test.suggestion(self.scenario, |more| self.again(more));
         let next = ["run", "view"].map(|command| self.invocation.printer.command(&[command, &path]));
-        lines.extend(headed("NEXT  ", next));
+        lines.extend(headed("NEXT  ", next.into_iter().chain(as_test)));
         Ok(lines)
     }
 

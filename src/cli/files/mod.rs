@@ -7,6 +7,7 @@ pub mod input;
 pub mod locked_folder;
 pub mod log_file;
 pub mod packed;
+pub mod regression;
 pub mod service_log;
 pub mod sink;
 pub mod source;

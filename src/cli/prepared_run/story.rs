@@ -86,11 +86,6 @@ impl PreparedRun {
         self.terminal_story(opened).printed(&self.rulings(opened), verbose, answered)
     }
 
-    /// Describes the violation in a run that a search has found, and where to look.
-    pub fn found_violation(&self, opened: &RecordedRun) -> Vec<String> {
-        self.first_violation(opened, true)
-    }
-
     /// Describes the first violation of a run. `has_file`: the scenario is in a file, so a command can show the violation.
     pub fn first_violation(&self, opened: &RecordedRun, has_file: bool) -> Vec<String> {
         self.terminal_story(opened).first_violation(has_file)

@@ -16,7 +16,11 @@ impl Formula {
     /// Rejects a formula that does not fit the states and messages of the world. `kinds` are the protocol's kinds of messages, also those
     /// that are never sent.
     pub fn check(&self, world: &World<'_>, kinds: &[&str]) -> Checked {
-        Check { formula: self, world, kinds, variables: Vec::new() }.statement(&self.statement)
+        self.check_with(world, kinds, false)
+    }
+
+    pub(super) fn check_with(&self, world: &World<'_>, kinds: &[&str], hides_sets: bool) -> Checked {
+        Check { formula: self, world, kinds, hides_sets, variables: Vec::new() }.statement(&self.statement)
     }
 
     /// Rejects a formula about each message of a kind that the world does not have.
@@ -54,7 +58,7 @@ impl Type {
             Data::Node(_) => Some(Type::Node),
             _ if value.is_flag() => Some(Type::Flag),
             Data::Word(_) | Data::Unquoted(_) => Some(Type::Word),
-            Data::List(_) => Some(Type::List),
+            Data::List(_) | Data::Set(_) => Some(Type::List),
             Data::Map(_) => Some(Type::Map),
             Data::Record(..) => Some(Type::Record),
         };
@@ -92,6 +96,7 @@ struct Check<'a> {
     formula: &'a Formula,
     world: &'a World<'a>,
     kinds: &'a [&'a str],
+    hides_sets: bool,
     /// The values that each variable can have.
     variables: Vec<Values>,
 }
@@ -165,6 +170,10 @@ impl Check<'_> {
         if is_order {
             for (operand, values) in [(left, &left_values), (right, &right_values)] {
                 self.expect(operand, values, Type::has_order, "a value with an order", "compare it with = or !=")?;
+            }
+            if self.hides_sets && look_like_sets(left_values.iter().chain(right_values.iter())) {
+                let message = format!("{} can be a list or a BTreeSet, which have different orders", self.text(left));
+                return Err(Problem::new(message, left.span.clone()).label("use a SortedSet, or write a function"));
             }
         }
         for (fixed, other, others) in [(right, left, &left_values), (left, right, &right_values)] {
@@ -279,15 +288,12 @@ impl Check<'_> {
                 self.expect(list, &self.values(list)?, Type::is_collection, what, "leave out length")?;
                 any_number
             }
-            Term::Plus(number, _) => {
+            Term::Negative(number) => self.values(number)?,
+            Term::Plus(left, right) => {
                 let cure = "for the size of a set or list, use length(..)";
-                self.expect(
-                    number,
-                    &self.values(number)?,
-                    |one| one == Type::Number,
-                    "a number before + or -",
-                    cure,
-                )?;
+                for (part, what) in [(left, "a number before + or -"), (right, "a number after + or -")] {
+                    self.expect(part, &self.values(part)?, |one| one == Type::Number, what, cure)?;
+                }
                 any_number
             }
         })
@@ -342,4 +348,13 @@ fn path_to(record: &Data, wanted: &str) -> Option<String> {
         true => Some(wanted.to_owned()),
         false => Some(format!("{name}.{}", path_to(value, wanted)?)),
     })
+}
+
+/// Returns whether all values are lists in ascending order. Their lengths must differ, because otherwise they are probably tuples.
+fn look_like_sets<'a>(values: impl Iterator<Item = &'a Data>) -> bool {
+    let length = |value: &Data| match value {
+        Data::List(items) if items.is_sorted_by(|a, b| a < b) => Some(items.len()),
+        _ => None,
+    };
+    values.map(length).collect::<Option<SortedSet<usize>>>().is_some_and(|lengths| lengths.len() > 1)
 }

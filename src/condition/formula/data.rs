@@ -15,8 +15,9 @@ pub enum Data {
     Word(Arc<str>),
     /// A word that a formula has without quotes. It ignores the letter case, so that `leader` matches the variant `Leader`.
     Unquoted(Arc<str>),
-    /// A list, a set or a tuple.
+    /// A list or a tuple.
     List(Arc<[Data]>),
+    Set(Arc<[Data]>),
     Map(Arc<[(Data, Data)]>),
     /// A struct or a variant with content: its name, and its fields.
     Record(Arc<str>, Arc<[(Arc<str>, Data)]>),
@@ -55,7 +56,7 @@ impl Data {
         match self {
             Data::Record(_, fields) => fields.iter().find(|field| *field.0 == *name).map(|field| &field.1),
             Data::Map(entries) => entries.iter().find(|entry| entry.0.words(cluster) == name).map(|entry| &entry.1),
-            Data::List(items) => items.get(name.parse::<usize>().ok()?),
+            Data::List(items) | Data::Set(items) => items.get(name.parse::<usize>().ok()?),
             _ => None,
         }
     }
@@ -63,7 +64,7 @@ impl Data {
     /// Returns the elements of a list or the keys of a map; `None` for other values.
     pub fn elements(&self) -> Option<Vec<&Data>> {
         match self {
-            Data::List(items) => Some(items.iter().collect()),
+            Data::List(items) | Data::Set(items) => Some(items.iter().collect()),
             Data::Map(entries) => Some(entries.iter().map(|entry| &entry.0).collect()),
             _ => None,
         }
@@ -75,12 +76,16 @@ impl Data {
             (Data::Unquoted(a), Data::Word(b) | Data::Record(b, _))
             | (Data::Word(b) | Data::Record(b, _), Data::Unquoted(a)) => a.eq_ignore_ascii_case(b),
             (Data::Word(a), Data::Record(b, _)) | (Data::Record(b, _), Data::Word(a)) => a == b,
+            (Data::List(a), Data::Set(b)) | (Data::Set(a), Data::List(b)) => a == b,
             _ => self == other,
         };
         match (relation, self, other) {
             (Relation::Equal, ..) => is_equal(),
             (Relation::Unequal, ..) => !is_equal(),
             (_, Data::Word(_) | Data::Unquoted(_), _) | (_, _, Data::Word(_) | Data::Unquoted(_)) => false,
+            (_, Data::Set(a), Data::Set(b) | Data::List(b)) | (_, Data::List(a), Data::Set(b)) => {
+                by_inclusion(a, relation, b)
+            }
             (_, Data::None, _) | (_, _, Data::None) => relation.holds(self, other),
             _ => std::mem::discriminant(self) == std::mem::discriminant(other) && relation.holds(self, other),
         }
@@ -93,7 +98,7 @@ impl Data {
             Data::Number(number) => number.to_string(),
             Data::Node(node) => cluster.name(*node).to_owned(),
             Data::Word(word) | Data::Unquoted(word) => word.to_string(),
-            Data::List(items) => {
+            Data::List(items) | Data::Set(items) => {
                 format!("[{}]", items.iter().map(|item| item.words(cluster)).collect::<Vec<_>>().join(" "))
             }
             Data::Map(entries) => {
@@ -108,6 +113,15 @@ impl Data {
     /// Formats fields: `term 2, voted n1`.
     pub fn fields_in_words(fields: &[(Arc<str>, Data)], cluster: &Cluster) -> String {
         fields.iter().map(|(name, value)| format!("{name} {}", value.words(cluster))).collect::<Vec<_>>().join(", ")
+    }
+}
+
+/// Compares sets: the smaller one is a subset. If each has an element that the other lacks, they have no order.
+fn by_inclusion(a: &[Data], relation: Relation, b: &[Data]) -> bool {
+    let has_more = |one: &[Data], other: &[Data]| one.iter().any(|element| !other.contains(element));
+    match (has_more(a, b), has_more(b, a)) {
+        (true, true) => false,
+        (left, right) => relation.holds(&left, &right),
     }
 }
 

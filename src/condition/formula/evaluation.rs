@@ -280,11 +280,27 @@ impl<'a, 'w> Evaluation<'a, 'w> {
             Term::Length(list) => {
                 self.mapped(list, &|list| Some(Data::Number((list.elements()?.len() as i128).into())))
             }
-            Term::Plus(term, more) => self.mapped(term, &|value| match value {
-                Data::Number(number) => Some(Data::Number(number.plus(*more))),
+            Term::Negative(term) => self.mapped(term, &|value| match value {
+                Data::Number(number) => Some(Data::Number(number.negated())),
                 _ => None,
             }),
+            Term::Plus(left, right) => self.sums(left, right),
         }
+    }
+
+    /// Returns one case for each value of a sum.
+    fn sums(&mut self, left: &Operand, right: &Operand) -> Cases {
+        let (left, right) = (self.cases(left), self.cases(right));
+        let mut by_value = SortedMap::new();
+        for (has_a, a) in &left {
+            for (has_b, b) in &right {
+                let (Data::Number(a), Data::Number(b)) = (a, b) else { continue };
+                let both = self.gates.and(*has_a, *has_b);
+                let known = by_value.entry(a.plus(*b)).or_insert(Truth::FALSE);
+                *known = self.gates.or(*known, both);
+            }
+        }
+        by_value.into_iter().map(|(sum, has)| (has, Data::Number(sum))).collect()
     }
 
     /// Returns the node that an operand names, by itself or as a variable that has a value now.

@@ -31,6 +31,8 @@ use std::sync::Arc;
 pub struct Formula {
     text: Arc<str>,
     statement: Statement,
+    /// Whether the text names a function of the protocol. Only an observer that has the protocol can judge it, and `statement` is empty.
+    is_function: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -92,7 +94,8 @@ enum Term {
     /// The value in a map for the node that a variable stands for.
     Entry(Box<Operand>, usize),
     Length(Box<Operand>),
-    Plus(Box<Operand>, Number),
+    Plus(Box<Operand>, Box<Operand>),
+    Negative(Box<Operand>),
 }
 
 /// The result of judging a formula after each step of a run.
@@ -123,7 +126,26 @@ pub(crate) fn has_own_words(text: &str) -> bool {
 
 impl Formula {
     pub fn parse(text: &str, cluster: &Cluster) -> Result<Formula, Box<Problem>> {
-        Ok(Formula { text: text.into(), statement: parser::parse(text, cluster)? })
+        if Formula::function(text).is_some() {
+            let message =
+                format!("expected a comparison, found only {:?}; a proof cannot use a function", text.trim());
+            return Err(
+                Problem::new(message, 0..text.len()).label("write it as text: see  pessimist help invariants")
+            );
+        }
+        Ok(Formula { text: text.into(), statement: parser::parse(text, cluster)?, is_function: false })
+    }
+
+    /// Returns the call of a function, if the text is a single name.
+    pub(crate) fn function(text: &str) -> Option<Formula> {
+        let name = text.trim();
+        let is_name =
+            name.starts_with(|it: char| !it.is_numeric()) && name.chars().all(|it| it.is_alphanumeric() || it == '_');
+        is_name.then(|| Formula { text: name.into(), statement: Statement::All(Vec::new()), is_function: true })
+    }
+
+    pub fn is_function(&self) -> bool {
+        self.is_function
     }
 
     pub fn text(&self) -> &str {
@@ -168,7 +190,7 @@ impl Formula {
     /// Returns the formula which says that this one has an instance: for `each Vote m: if m.term = 2 then ..`, there is such a vote.
     /// `None` if it always has one.
     pub fn premise(&self) -> Option<Formula> {
-        Some(Formula { text: self.text.clone(), statement: self.statement.premise()? })
+        Some(Formula { text: self.text.clone(), statement: self.statement.premise()?, is_function: false })
     }
 
     /// Returns whether a field with this name occurs in the formula.
@@ -225,7 +247,8 @@ impl Operand {
         match &self.term {
             Term::Fixed(_) | Term::Variable(_) => Vec::new(),
             Term::Field(whole, name) => [whole.fields(), vec![(self, whole, name)]].concat(),
-            Term::Entry(part, _) | Term::Length(part) | Term::Plus(part, _) => part.fields(),
+            Term::Entry(part, _) | Term::Length(part) | Term::Negative(part) => part.fields(),
+            Term::Plus(left, right) => [left.fields(), right.fields()].concat(),
         }
     }
 }

@@ -285,7 +285,22 @@ impl<'a> Parser<'a> {
     }
 
     /// Parses the fields and the sum that follow the first part of a value.
-    fn rest_of_term(&mut self, mut operand: Operand) -> Parsed<Operand> {
+    fn rest_of_term(&mut self, first: Operand) -> Parsed<Operand> {
+        let mut sum = self.fields_of(first)?;
+        while let Some(&TokenKind::Sign(sign @ ('+' | '-'))) = self.peek(0) {
+            self.next += 1;
+            let start = self.here();
+            let term = self.root(false)?;
+            let mut part = self.fields_of(Operand { term, span: self.since(&start) })?;
+            if sign == '-' {
+                part = Operand { span: part.span.clone(), term: Term::Negative(Box::new(part)) };
+            }
+            sum = Operand { span: self.since(&sum.span), term: Term::Plus(Box::new(sum), Box::new(part)) };
+        }
+        Ok(sum)
+    }
+
+    fn fields_of(&mut self, mut operand: Operand) -> Parsed<Operand> {
         let start = operand.span.clone();
         while self.skip(TokenKind::Sign('.')) {
             // A field can have the name of a keyword.
@@ -301,14 +316,7 @@ impl<'a> Parser<'a> {
             self.next += 1;
             operand = Operand { term, span: self.since(&start) };
         }
-        let more = if self.skip(TokenKind::Sign('+')) {
-            self.number()?
-        } else if self.skip(TokenKind::Sign('-')) {
-            self.number()?.negated()
-        } else {
-            return Ok(operand);
-        };
-        Ok(Operand { term: Term::Plus(Box::new(operand), more), span: self.since(&start) })
+        Ok(operand)
     }
 
     fn number(&mut self) -> Parsed<Number> {
@@ -338,6 +346,10 @@ impl<'a> Parser<'a> {
                 self.next += 2;
                 let list = self.term(false)?;
                 return self.expect(TokenKind::Sign(')'), "')'").map(|()| Term::Length(Box::new(list)));
+            }
+            Some(TokenKind::Word(word)) if is_call && !KEYWORDS.contains(word) => {
+                return Err(Problem::new(format!("the text of a condition has no {word}(..)"), span)
+                    .accepted("length(..)  +  -"));
             }
             next => matches!(next, Some(TokenKind::Quoted(_))),
         };

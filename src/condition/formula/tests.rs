@@ -12,7 +12,7 @@ fn state(cluster: &Cluster) -> World<'_> {
             ("role", Data::Word(role.into())),
             ("term", Data::Number(term.into())),
             ("voted", voted),
-            ("votes", Data::List(votes.iter().copied().map(node).collect())),
+            ("votes", Data::Set(votes.iter().copied().map(node).collect())),
             (
                 "next",
                 Data::Map(votes.iter().map(|index| (node(*index), Data::Number((*index as i128).into()))).collect()),
@@ -72,6 +72,10 @@ fn formulas_mean_what_they_say() {
         ("n1.letter = 'a' and n2.letter != n1.letter and n1.role = LEADER", true),
         ("each.term <= 2 and any.role = leader", true),
         ("each.term = 2", false),
+        ("n1.term + n2.term - n3.term + length(n1.votes) = 4 + n3.term", true),
+        ("each replica a, replica b: a.term - b.term <= 0", false),
+        ("n2.votes < n1.votes and n1.votes <= n1.votes and n3.votes >= n2.votes", true),
+        ("n1.votes <= n3.votes or n3.votes <= n1.votes or n1.votes < n1.votes", false),
     ] {
         let formula = checked(text, &cluster).unwrap_or_else(|why| panic!("{why}"));
         assert_eq!(formula.holds(&mut state(&cluster)), expected, "{text}");

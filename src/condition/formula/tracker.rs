@@ -127,6 +127,11 @@ impl Tracker {
         }
     }
 
+    /// Returns whether a value that the formula with this number reads has changed, since any formula was last judged.
+    pub fn is_touched(&self, number: usize) -> bool {
+        self.stale.iter().any(|index| self.instances[*index].formula == number)
+    }
+
     /// Returns whether the formula with this number is true now.
     pub fn holds(&mut self, number: usize) -> bool {
         if !self.stale.is_empty() {

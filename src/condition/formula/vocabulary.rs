@@ -35,29 +35,35 @@ impl Vocabulary {
         other.messages.iter().for_each(|message| self.add_message(message));
     }
 
-    /// Rejects a formula that does not fit the examples. `kinds` are the protocol's kinds of messages.
-    pub fn check(&self, formula: &Formula, cluster: &Cluster, kinds: &[&str]) -> Result<(), Box<Problem>> {
+    /// Rejects a formula that does not fit the examples. `kinds` are the protocol's kinds of messages. With `hides_sets`, a list can be a set in disguise.
+    pub fn check(
+        &self,
+        formula: &Formula,
+        cluster: &Cluster,
+        kinds: &[&str],
+        hides_sets: bool,
+    ) -> Result<(), Box<Problem>> {
         let mut nodes = vec![Vec::new(); cluster.len()];
         for (node, state) in &self.states {
             nodes[node.index()].push((Truth::TRUE, state.clone()));
         }
         let possible = |message| Possible { message, is_on_its_way: Truth::TRUE, was_sent: Truth::TRUE };
         let world = World::new(cluster, nodes, self.messages.iter().cloned().map(possible).collect());
-        formula.check(&world, kinds)?;
+        formula.check_with(&world, kinds, hides_sets)?;
         formula.check_messages_exist(&world)
     }
 
     /// Returns whether a value has something new below this path.
     fn learn(&mut self, path: u64, value: &Data) -> bool {
         let path = match value {
-            Data::Number(_) | Data::List(_) | Data::Map(_) => digest(&(path, discriminant(value))),
+            Data::Number(_) | Data::List(_) | Data::Set(_) | Data::Map(_) => digest(&(path, discriminant(value))),
             Data::Word(word) | Data::Record(word, _) => digest(&(path, word)),
             Data::None | Data::Node(_) | Data::Unquoted(_) => digest(&(path, value)),
         };
 
         let mut is_new = self.paths.insert(path);
         match value {
-            Data::List(items) => {
+            Data::List(items) | Data::Set(items) => {
                 for (index, item) in items.iter().enumerate() {
                     is_new |= self.learn(at_position(path, index as i128), item);
                 }

@@ -5,7 +5,7 @@ use super::misnamed::with_plain_extension;
 use super::public_tests::PublicTest;
 use crate::assignments::How;
 use crate::grading::examiner::SEEDS;
-use pessimist_scenario::{Scenario, searched_conditions};
+use pessimist_scenario::{Scenario, is_regression_test, searched_conditions};
 use std::io;
 use std::path::Path;
 
@@ -40,10 +40,26 @@ fn tests_for(folder: &Path, files: &[String], seeds: u64) -> Vec<PublicTest> {
     let mut searches = Vec::new();
     for file in files {
         let test = |how, way: &str| PublicTest::new(format!("{file} {way}"), file, how);
-        runs.push(PublicTest { has_snapshot: true, ..test(How::Run, "with its own seed") });
-        // The first test reports a file that is no scenario.
         let text = read_text(&folder.join(file)).ok();
-        let Some(scenario) = text.and_then(|text| Scenario::parse(file, &text, None).ok()) else { continue };
+        let scenario = text.and_then(|text| Scenario::parse(file, &text, None).ok());
+        if scenario.as_ref().is_some_and(is_regression_test) {
+            runs.push(test(How::Run, "as a regression test"));
+            continue;
+        }
+
+        let scripts = script_tests(folder, file);
+        // Without its script, such a scenario would have nothing to judge.
+        let is_only_a_base =
+            !scripts.is_empty() && scenario.as_ref().is_some_and(|it| it.tree.field("workload").is_none());
+        sweeps.extend(scripts);
+        if is_only_a_base {
+            continue;
+        }
+
+        // The first test reports a file that is no scenario.
+        runs.push(PublicTest { has_snapshot: true, ..test(How::Run, "with its own seed") });
+        let Some(scenario) = scenario else { continue };
+
         // A schedule fixes every step, so all seeds give the same run.
         if scenario.plan.schedule.is_none() {
             let way = scenario.tree.field("hunt").map_or(format!("with {seeds} seeds"), |_| "in a hunt".to_owned());
@@ -56,4 +72,16 @@ fn tests_for(folder: &Path, files: &[String], seeds: u64) -> Vec<PublicTest> {
         }
     }
     [runs, sweeps, searches].concat()
+}
+
+/// Returns a test for each function whose name begins with `test`, in the script that has the name of a scenario.
+fn script_tests(folder: &Path, scenario: &str) -> Vec<PublicTest> {
+    let file = format!("{}.py", scenario.trim_end_matches(".ron"));
+    let Ok(text) = read_text(&folder.join(&file)) else { return Vec::new() };
+
+    let endings = text.lines().filter_map(|line| Some(line.strip_prefix("def test")?.split_once('(')?.0.trim()));
+    let paths = endings.map(|ending| if ending.is_empty() { file.clone() } else { format!("{file}::test{ending}") });
+    paths
+        .map(|path| PublicTest::new(format!("{path} with {} seeds", SEEDS.end), &path, How::Sweep(SEEDS.end)))
+        .collect()
 }

@@ -10,6 +10,7 @@ use crate::assignments::How;
 use crate::lab::predictions::compare_text;
 use crate::lab::{Command, Finding, Hints, Lab, facts};
 use crate::skeletons::test_list::{ScriptName, TEST_LIST, TestList};
+use pessimist_explore::regression_note;
 use pessimist_node::FactKind;
 use pessimist_program::Program;
 use std::path::Path;
@@ -97,7 +98,7 @@ impl Tester<'_> {
                 lab.prove(file).map(|()| Tested::Passed)
             }
             (How::Run, None) if test.has_snapshot => self.check_snapshot(lab, file),
-            (How::Run, None) => lab.run(file, None).map(|_| Tested::Passed),
+            (How::Run, None) => run_once(lab, file),
             (How::Sweep(seeds), None) => lab.sweep(file, 0..seeds).map(|()| Tested::Passed),
             (How::Explore, None) => search(lab, file, test.most_states),
         };
@@ -173,6 +174,12 @@ impl Tester<'_> {
             ..Finding::default()
         })))
     }
+}
+
+fn run_once(lab: &Lab, file: &str) -> Result<Tested, Box<Finding>> {
+    let ran = lab.run(file, None)?;
+    let note = lab.load(file, None).ok().and_then(|scenario| regression_note(&scenario, &ran.opened.judge));
+    Ok(note.map_or(Tested::Passed, Tested::Remarked))
 }
 
 fn search(lab: &Lab, file: &str, most_states: Option<u64>) -> Result<Tested, Box<Finding>> {

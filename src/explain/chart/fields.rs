@@ -11,15 +11,24 @@ const LOOK_BACK: usize = 300;
 impl Reason<'_> {
     /// Chooses the events that a false condition is about: on each node, the last change of each field that it names, its messages in
     /// flight, or else the last fact like the one that makes it false.
-    pub(super) fn follow_condition(&mut self, condition: &str) {
+    pub(super) fn follow_condition(&mut self, condition: &str, note: Option<&str>) {
         let (trace, at) = (self.steps.trace, self.request.event);
         let words = condition.split(|letter: char| !letter.is_alphanumeric() && letter != '_');
         let is_name = |word: &&str| word.starts_with(char::is_alphabetic) && trace.cluster().find(word).is_none();
         self.fields = words.filter(is_name).map(str::to_owned).collect();
         self.is_failure = true;
         // An output does not change a state, but its step does.
-        let decisive = if trace.fact(at).is_some() { at } else { self.steps.step_of(at) };
-        self.choose(decisive).note = Some("the condition becomes FALSE".to_owned());
+        let is_in_same_step = |send: &EventId| {
+            matches!(self.steps.kind(at), EventKind::Fault | EventKind::Lost)
+                && self.steps.kind(*send) == EventKind::Send
+                && trace.record(*send).time() == trace.record(at).time()
+        };
+        let faulty_send = trace.record(at).cause().filter(is_in_same_step);
+        let decisive = if trace.fact(at).is_some() { at } else { self.steps.step_of(faulty_send.unwrap_or(at)) };
+        self.choose(decisive).note = Some(note.unwrap_or("the condition becomes FALSE").to_owned());
+        if let Some(arrival) = self.first_to_overtake(decisive) {
+            self.choose(arrival).note.get_or_insert_with(|| format!("overtakes {}", trace.name(decisive)));
+        }
 
         let mut events: Vec<EventId> = trace.cluster().ids().flat_map(|node| self.last_changes(node)).collect();
         if events.is_empty()
@@ -37,6 +46,18 @@ impl Reason<'_> {
         for event in events {
             self.choose(event);
         }
+    }
+
+    /// Returns the first arrival of a message that was sent later than that of this step, on the same link. No replay needs a message that
+    /// has had no effect, although that can be the mistake.
+    fn first_to_overtake(&self, step: EventId) -> Option<EventId> {
+        let (steps, trace) = (self.steps, self.steps.trace);
+        let send = steps.send(step).filter(|_| steps.kind(step) == EventKind::Deliver)?;
+        let overtakes = |other: &EventId| {
+            steps.kind(*other) == EventKind::Deliver
+                && steps.send(*other).is_some_and(|it| it > send && trace.node(it) == trace.node(send))
+        };
+        self.past_of(trace.node(step)?).filter(overtakes).last()
     }
 
     fn past_of(&self, node: NodeId) -> impl Iterator<Item = EventId> {

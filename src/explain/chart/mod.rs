@@ -29,7 +29,7 @@ pub use values::{brief, tidy};
 use crate::replay::{Goal, Needs, Steps};
 use crate::why::{CausalStep, Explainer, Replayer};
 use captions::Captions;
-use pessimist_node::{EventId, NodeId, SortedMap, SortedSet};
+use pessimist_node::{EventId, Fact, NodeId, SortedMap, SortedSet};
 use pessimist_trace::{COLUMNS, EventKind};
 
 /// The lines of a chart on a screen of 24, which also has a command below it and a prompt.
@@ -141,10 +141,11 @@ impl Chart {
             Reason { steps, explainer, request, chosen, minor, is_failure, is_minimal, fields: Vec::new() };
         reason.choose(request.event);
         if let Some(condition) = replayer.false_condition(request.event) {
-            reason.follow_condition(&condition);
+            reason.follow_condition(&condition, replayer.failure_note(request.event));
         }
 
         reason.choose_arrivals();
+        reason.choose_refusals();
 
         let goal = reason.goal();
         let mut needs = Needs::find(steps, &goal);
@@ -190,6 +191,20 @@ impl Reason<'_> {
         for end in ends.filter(|end| *end < self.request.event).collect::<Vec<_>>() {
             self.minor.retain(|it| *it != end);
             self.choose(end);
+        }
+    }
+
+    /// Adds the refusal of each chosen call. Without it, a reader would take the call for one that may have an effect.
+    fn choose_refusals(&mut self) {
+        let (trace, last) = (self.steps.trace, self.request.event);
+        let refusals: Vec<Fact> =
+            self.chosen.keys().filter_map(|it| Some(Fact::refused(trace.operation(*it)?.operation.id))).collect();
+        if self.is_failure && !refusals.is_empty() {
+            for (event, ..) in
+                trace.facts().take_while(|(at, ..)| *at < last).filter(|(.., fact)| refusals.contains(fact))
+            {
+                self.choose(event);
+            }
         }
     }
 

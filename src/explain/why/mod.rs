@@ -96,9 +96,15 @@ pub trait Replayer {
         None
     }
 
-    /// Returns the condition of the scenario that the step of an event makes false.
+    /// Returns the condition of the scenario that the step of an event makes false. For failing code, returns the names in it.
     #[doc(hidden)]
     fn false_condition(&mut self, _event: EventId) -> Option<String> {
+        None
+    }
+
+    /// Returns the note for that step, unless it simply makes an invariant false.
+    #[doc(hidden)]
+    fn failure_note(&mut self, _event: EventId) -> Option<&'static str> {
         None
     }
 }

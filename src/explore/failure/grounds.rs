@@ -4,7 +4,7 @@ use super::Purpose;
 use pessimist_check::{
     Claim, Judge, Measure, Property, Ruling, Skip, UnelectedLeader, skipped_faults, unelected_leader,
 };
-use pessimist_scenario::{CheckedRun, Scenario, describe_skip};
+use pessimist_scenario::{CheckedRun, Scenario, describe_skip, is_regression_test};
 use pessimist_trace::count_of;
 
 /// The evidence that the runs of a scenario have given so far. It does not depend on their order.
@@ -13,13 +13,17 @@ pub struct Grounds {
     purpose: Purpose,
     /// The indexes of the expectations that no run has judged.
     unjudged: Vec<usize>,
-    /// The indexes of the faults that were missing in every run; `None` before the first.
+    /// The indexes of the faults that were missing in every run; `None` before the first. A regression test needs none of its faults.
     missing: Option<Vec<usize>>,
 }
 
 impl Grounds {
     pub fn new(scenario: &Scenario, purpose: Purpose) -> Self {
-        Grounds { purpose, unjudged: (0..scenario.expect.len()).collect(), missing: None }
+        Grounds {
+            purpose,
+            unjudged: (0..scenario.expect.len()).collect(),
+            missing: is_regression_test(scenario).then(Vec::new),
+        }
     }
 
     pub fn add(&mut self, scenario: &Scenario, run: &CheckedRun) {

@@ -8,7 +8,8 @@ pub use lines::{Unjudged, broken_expectation, broken_promise, failure_of, unjudg
 
 use grounds::unelected;
 use pessimist_check::{
-    Claim, Judge, Miss, Property, Ruling, State, UnelectedLeader, Violation, is_required_by_default, miss,
+    Claim, Judge, Miss, Property, Ruling, State, UnelectedLeader, Violation, has_failed_function,
+    is_required_by_default, miss,
 };
 use pessimist_kernel::StopReason;
 use pessimist_node::SimTime;
@@ -136,6 +137,7 @@ impl Purpose {
         match miss(judge, claim, end) {
             None | Some(Miss::Late(_)) => Ruling::Held,
             Some(Miss::Violated(..) | Miss::False(_) | Miss::NotReached(_)) => Ruling::Broken,
+            Some(_) if has_failed_function(judge, claim) => Ruling::Broken,
             Some(_) => Ruling::NothingToJudge,
         }
     }

@@ -10,14 +10,14 @@ use super::calm_ends::{Account, CalmEnds, Rest};
 use super::find::{Confirmation, Find};
 use super::generation::{Generation, Start, Walked};
 use super::model::Model;
-use super::plan::{Plan, Planned, SEEDS, is_checked};
+use super::plan::{Plan, Planned, SEEDS, is_checked, with_ending_calls};
 use super::workload::{busy_until, can_end_early};
 use super::{Draws, GENERATION, Hunt, HuntDetails, Hunted, tapered};
 use crate::failure::{Grounds, Purpose, is_endless, leader_note};
 use crate::first_failure::judge_in_turns;
 use crate::shrink::{Keep, counted_events};
 use crate::sweep::Trouble;
-use pessimist_check::{Claim, Property};
+use pessimist_check::Claim;
 use pessimist_node::SortedMap;
 use pessimist_scenario::{CheckedRun, Failure, Registry, Runner, Scenario};
 use rand::RngExt;
@@ -41,6 +41,7 @@ pub fn hunt_with_details(
     most_events: u64,
     ask: &(dyn Fn() -> bool + Sync),
 ) -> Result<(Hunted, HuntDetails), Trouble> {
+    let scenario = &with_ending_calls(scenario);
     let model = Arc::new(Model::from_scenario(scenario));
     let (checked, unchecked): (Vec<usize>, Vec<usize>) =
         (0..scenario.expect.len()).partition(|index| is_checked(&scenario.expect[*index], scenario, &model));
@@ -316,11 +317,8 @@ impl Hunter<'_> {
     /// Keeps the result of a confirmation, and returns its events.
     fn keep(&mut self, (events, find): (u64, Option<Find>)) -> u64 {
         self.hunted.events += events;
-        self.details.find = find.map(|find| {
-            // A lock can be a lease that only timers end.
-            let needs_time = self.has_read_clock || find.prey.promise == Some(Property::MutualExclusion);
-            Find { keep: Keep::for_find(needs_time), ..find }
-        });
+        self.details.find =
+            find.map(|find| Find { keep: Keep::default().for_run(true, self.has_read_clock), ..find });
         events
     }
 }

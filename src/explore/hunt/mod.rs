@@ -35,7 +35,8 @@ mod tests;
 
 pub use find::Find;
 pub use hunter::hunt_with_details;
-pub use plan::{Draws, Plan};
+pub(crate) use plan::with_calm_end;
+pub use plan::{Draws, Plan, succeeding_calls};
 pub use words::describe_model;
 
 use crate::sweep::Trouble;

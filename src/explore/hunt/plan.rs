@@ -4,7 +4,7 @@ use super::model::{Model, is_taken_over};
 use super::workload::{Entries, period};
 use crate::Purpose;
 use crate::shrink::without_settings;
-use pessimist_check::{Claim, Since, State, condition};
+use pessimist_check::{Claim, Since, State, condition, is_end};
 use pessimist_condition::reads_time;
 use pessimist_kernel::search::Network;
 use pessimist_kernel::{MessageAction, Rule, Trigger};
@@ -160,6 +160,34 @@ impl Plan {
     }
 }
 
+/// Returns a scenario whose faults and operations stop at its end, and which then goes on. One that already does so stays as it is.
+pub fn with_calm_end(scenario: &Scenario) -> Node {
+    let has_one = scenario.plan.rules.iter().any(|rule| rule.name() == Some(CALM_LABEL));
+    let faults = Vec::from_iter((!has_one).then_some(Planned::Calm(scenario.plan.until)));
+    Plan { seed: scenario.plan.seed, faults }.tree(scenario)
+}
+
+/// Returns the label of a claim that all its calls succeed.
+pub fn succeeding_calls(claim: &Claim) -> Option<&str> {
+    match claim {
+        Claim::Ok(label) => Some(label),
+        Claim::Eventually { that: State::Ok(label), after: Some(after), .. } if is_end(after) => Some(label),
+        _ => None,
+    }
+}
+
+/// Replaces each `Ok("label")` with the claim that these calls end. Under a hunt's faults, a correct protocol can refuse them or give up.
+pub fn with_ending_calls(scenario: &Scenario) -> Scenario {
+    let mut changed = scenario.clone();
+    for (entry, expectation) in entries_mut(&mut changed.tree, "expect").iter_mut().zip(&mut changed.expect) {
+        let Some(label) = succeeding_calls(&expectation.claim) else { continue };
+        expectation.text = format!("Eventually(that: Done({}), after: End)", quoted(label));
+        expectation.claim = scenario.claim(&expectation.text).expect("the label was checked");
+        *entry = read(&expectation.text);
+    }
+    changed
+}
+
 /// Returns the scenario without the faults that a walk causes itself.
 fn for_walk(tree: &Node, scenario: &Scenario, end: SimTime) -> Node {
     let mut tree = without_settings(tree, &["loss", "duplicate"]);
@@ -195,7 +223,9 @@ fn add_calm_end(tree: &mut Node, scenario: &Scenario, time: SimTime) {
     let calm = CALM.0.clamp(time.0.saturating_mul(CALM_FACTORS.0), time.0.saturating_mul(CALM_FACTORS.1));
     set(tree, "until", &format!("\"{}\"", SimSpan(time.0.saturating_add(calm))));
     for (entry, Expectation { claim, .. }) in entries_mut(tree, "expect").iter_mut().zip(&scenario.expect) {
-        if let Claim::Eventually { that: that @ (State::HasLeader | State::Converged), .. } = claim {
+        if let Claim::Eventually { that: that @ (State::HasLeader | State::Converged), after, .. } = claim
+            && !after.as_ref().is_some_and(is_end)
+        {
             *entry = read(&format!("Eventually(that: {that:?}, after: {CALM_LABEL:?})"));
         }
     }
@@ -206,6 +236,7 @@ fn depends_on_times(expectation: &Expectation, scenario: &Scenario) -> bool {
     let has_time = |text: &str| condition(text, &scenario.plan.cluster).is_ok_and(|it| reads_time(&it));
     match &expectation.claim {
         Claim::Always(invariant) => invariant.after.is_some() || has_time(&invariant.that),
+        Claim::Eventually { that: State::Meets(text), after: Some(after), .. } if is_end(after) => has_time(text),
         Claim::Eventually { that: State::Meets(text), after, .. } => {
             let start = if let Some(Since::Beginning(label) | Since::End(label)) = after {
                 Some(label.as_str())

@@ -131,7 +131,7 @@ fn statements(path: &str, value: &Data, cluster: &Cluster) -> Vec<Fact> {
             let named = entries.iter().filter_map(|(key, value)| Some((literal(key, cluster)?, value)));
             facts.extend(named.flat_map(|(key, value)| below(&key, value)));
         }
-        Data::List(items) => {
+        Data::List(items) | Data::Set(items) => {
             let compound = items.iter().enumerate().filter(|(_, item)| literal(item, cluster).is_none());
             facts.extend(compound.flat_map(|(index, item)| below(&index.to_string(), item)));
         }
@@ -143,7 +143,7 @@ fn statements(path: &str, value: &Data, cluster: &Cluster) -> Vec<Fact> {
 /// Returns a value as a condition writes it; `None` if it has parts.
 fn literal(value: &Data, cluster: &Cluster) -> Option<String> {
     match value {
-        Data::List(_) | Data::Map(_) | Data::Record(..) => None,
+        Data::List(_) | Data::Set(_) | Data::Map(_) | Data::Record(..) => None,
         Data::None | Data::Number(_) => Some(value.words(cluster)),
         Data::Node(node) => Some(quoted_if_needed(cluster.name(*node))),
         Data::Word(word) | Data::Unquoted(word) => Some(quoted_if_needed(word)),

@@ -17,8 +17,10 @@ pub struct Keep {
 }
 
 impl Keep {
-    pub(crate) fn for_find(needs_time: bool) -> Self {
-        Keep { needs_time, is_find: true, ..Keep::default() }
+    /// Adds what a command knows about the run. A student's test does not, because to print the time must not change its story.
+    #[doc(hidden)]
+    pub fn for_run(self, is_find: bool, has_read_clock: bool) -> Self {
+        Keep { needs_time: has_read_clock, is_find, ..self }
     }
 
     /// Returns the parts with these names: the label of a fault or operation, or the path of a setting such as

@@ -4,7 +4,7 @@
 //! And the smaller run has no difficulties that the scenario does not have:
 //!
 //! - The protocol keeps its settings, unless the run stays too long for a screen and the correct protocol passes with the new ones. An operation keeps its kind, unless the scenario also uses the simpler kind.
-//! - Each group except clients keeps a member.
+//! - Each group except clients keeps a member. If the failure is that of a function, all nodes stay, because it may count on them.
 //! - Links that keep the order of messages still do, and lose a message only if they can in the scenario.
 //! - The field `hunt` still applies: no more nodes are down, and with bounded delays the run gets no schedule.
 //! - No process restarts, unless one does in the scenario, because a protocol that stores nothing on disk may rely on
@@ -20,6 +20,7 @@
 //! - A claim can be true only of the situation that its scenario sets up. Then the faults and nodes stay, and the operations that can
 //!   influence it. That is assumed if the scenario makes a timer expire, if the claim reads the time, or if its operation never began.
 //! - If a write is lost and crashed processes stay down, all servers stay: with fewer of them, a crash could take every copy.
+//! - If the caller says that the protocol reads a clock, the run keeps its times.
 //! - A schedule cannot show a pause, a wrong clock or a slow disk, because nothing has a duration in it. If one of these is a cause,
 //!   the run does not get a fixed order of events. An entry of `faults` is a cause if the scenario without
 //!   it does not fail in this way, neither with its own seed nor with the next [`SEEDS`] seeds. An entry that chooses among several kinds of
@@ -31,8 +32,8 @@ use super::control::Control;
 use super::failure::Sought;
 use super::keep::Keep;
 use super::tree::{self, Path};
-use pessimist_check::{Claim, Measure, Property, condition};
-use pessimist_condition::reads_time;
+use pessimist_check::{Claim, Measure, Property, condition, condition_of};
+use pessimist_condition::{parse_as_function, reads_time};
 use pessimist_kernel::{Action, CLIENTS, LinkAction, NodeAction, Plan, Rule, Trigger, has_drawn_key};
 use pessimist_node::{DiskMode, Op, SimTime};
 use pessimist_scenario::syntax::{Body, Kind, Node};
@@ -142,7 +143,13 @@ impl<'a> Reason<'a> {
     /// Returns whether a schedule can show all causes of the failure.
     fn can_schedule_causes(&self, scenario: &Scenario) -> bool {
         let mut others = faults(scenario).filter(|(_, action)| !is_schedulable(action));
-        !self.keep.needs_time && !others.any(|(path, _)| self.is_cause(scenario, &path))
+        !self.may_rely_on_time(scenario) && !others.any(|(path, _)| self.is_cause(scenario, &path))
+    }
+
+    fn may_rely_on_time(&self, scenario: &Scenario) -> bool {
+        // A lock can be a lease that only timers end.
+        let is_about_lock = self.keep.is_find && self.sought.property() == Some(Property::MutualExclusion);
+        scenario.plan.schedule.is_none() && (self.keep.needs_time || is_about_lock)
     }
 
     /// Returns whether the scenario fails in this way only with that part.
@@ -246,6 +253,9 @@ impl<'a> Reason<'a> {
             return false;
         }
         let left = groups(tree);
+        if self.sought.claim().and_then(condition_of).and_then(parse_as_function).is_some() {
+            return left == self.groups;
+        }
         self.groups.iter().filter(|(name, _)| !is_client(name)).all(|(name, members)| {
             left.iter().any(|(other, left)| other == name && (left == members || !self.needs_all_servers))
         })

@@ -3,7 +3,7 @@
 use super::Run;
 use crate::failure::{leader_note, waiting_faults};
 use pessimist_check::Skip;
-use pessimist_check::outcomes;
+use pessimist_check::{outcomes, run_details};
 use pessimist_kernel::{NodeSelector, Rule, Trigger};
 use pessimist_node::{SharedSort, SortedMap};
 use pessimist_scenario::{CheckedRun, Scenario, skip_notes};
@@ -24,6 +24,8 @@ pub struct Tally {
     unelected: Noted,
     /// The faults that have done nothing in any run; `None` before the first.
     waiting_faults: Option<Vec<String>>,
+    /// The same for handlers, if coverage is measured.
+    idle_handlers: Option<Vec<String>>,
 }
 
 /// The notes about one run.
@@ -32,6 +34,7 @@ pub(super) struct Notes {
     missed_fault: Option<String>,
     unelected: Option<String>,
     waiting_faults: Vec<String>,
+    idle_handlers: Option<Vec<String>>,
 }
 
 impl Notes {
@@ -41,6 +44,7 @@ impl Notes {
             missed_fault: skip_notes(scenario, &run.judge, Skip::found_no_node).into_iter().next(),
             unelected: leader_note(scenario, &run.judge),
             waiting_faults: [waiting_faults(scenario, &run.judge), idle].concat(),
+            idle_handlers: run_details(&run.judge).idle_handlers.clone(),
         }
     }
 }
@@ -94,10 +98,13 @@ impl Tally {
             }
         }
 
-        let Notes { missed_fault, unelected, waiting_faults } = &run.notes;
+        let Notes { missed_fault, unelected, waiting_faults, idle_handlers } = &run.notes;
         self.missed_faults.add(run.seed, missed_fault.as_ref());
         self.unelected.add(run.seed, unelected.as_ref());
         self.waiting_faults.get_or_insert_with(|| waiting_faults.clone()).retain(|it| waiting_faults.contains(it));
+        if let Some(idle) = idle_handlers {
+            self.idle_handlers.get_or_insert_with(|| idle.clone()).retain(|it| idle.contains(it));
+        }
     }
 
     /// Returns the number of seeds that were counted.
@@ -110,11 +117,18 @@ impl Tally {
         self.subjects.iter().map(|(name, subject)| (name.as_str(), subject.describe(self.seeds))).collect()
     }
 
-    /// Describes the faults that did not happen, and the leaders without a majority.
+    /// Describes the faults that did not happen, the leaders without a majority, and the handlers that never ran.
     pub fn notes(&self) -> Vec<String> {
         let mut notes = self.waiting_faults.clone().unwrap_or_default();
         notes.extend(self.missed_faults.describe("a fault found no node"));
         notes.extend(self.unelected.describe("a node leads without a majority"));
+        if let Some(idle) = self.idle_handlers.as_ref().filter(|idle| !idle.is_empty()) {
+            notes.push(format!(
+                "handlers that never ran in {}: {}",
+                count_of(self.seeds as usize, "seed"),
+                idle.join(", ")
+            ));
+        }
         notes
     }
 }

@@ -7,6 +7,7 @@
 //!
 //! Each step is shown with a true time, one millisecond after the last step, so that people can view the run like any other.
 
+pub mod lenient;
 pub mod operations;
 pub mod script;
 pub mod script_replay;

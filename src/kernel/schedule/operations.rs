@@ -1,5 +1,6 @@
 //! The operations of clients as a fixed list, and the progress of a run with a schedule.
 
+use super::lenient::CalmEnd;
 use super::steps::Stuck;
 use crate::plan::{Action, NodeSelector, Plan, RuleId, Trigger};
 use crate::rules::workload::with_fresh_value;
@@ -86,12 +87,15 @@ pub struct Progress {
     pub commands: Vec<Command>,
     /// The step that could not happen, if there was one.
     pub stuck: Option<Stuck>,
+    /// The number of steps that a [lenient](super::lenient) schedule has skipped.
+    pub skipped: usize,
+    pub calm_end: Option<CalmEnd>,
 }
 
 impl Progress {
     pub fn new(plan: &Plan) -> Progress {
         let mut commands = plan.commands().unwrap_or_default();
         commands.reverse();
-        Progress { next: 0, answers: None, chosen: None, ticks: vec![0; plan.cluster.len()], commands, stuck: None }
+        Progress { ticks: vec![0; plan.cluster.len()], commands, ..Progress::default() }
     }
 }

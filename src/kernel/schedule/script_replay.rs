@@ -5,15 +5,15 @@ use super::steps::{Choice, MessageSelector, ScheduleStep, TimerSelector};
 use crate::network::delivery::Envelope;
 use crate::plan::Plan;
 use crate::world::World;
-use pessimist_node::{Event, EventId, Fault, Kinds, LocalSpan, Node, NodeId, Sink, SortedMap, What, digest};
+use pessimist_node::{Event, EventId, Fault, Kinds, LocalSpan, Node, NodeId, SimTime, Sink, SortedMap, What, digest};
 use serde::Serialize;
 use std::hash::Hash;
 use std::sync::Arc;
 
 /// Maximum number of timers that fire, and of events, while a cluster comes to rest. Our choice: enough for several timeouts and an
 /// election. Many protocols never stop by themselves.
-const RESTING_TIMERS: usize = 100;
-const RESTING_EVENTS: u32 = 2000;
+pub(super) const RESTING_TIMERS: usize = 100;
+pub(super) const RESTING_EVENTS: u32 = 2000;
 
 impl<N: Node> World<N> {
     /// Runs a plan and records its events.
@@ -114,16 +114,21 @@ impl<N: Node> World<N> {
         }
         self.deliver_all(most, sink);
         for _ in 0..RESTING_TIMERS {
-            let of_node = |node: NodeId| {
-                self.processes[node.index()].timers.set().into_iter().map(move |(slot, due)| (due, node, slot))
-            };
-            let Some((due, node, slot)) = self.cluster().ids().flat_map(of_node).min() else { return };
-            self.environment.now = self.now().max(due.time());
+            let Some((due, node, slot)) = self.next_timer() else { return };
+            self.environment.now = self.now().max(due);
             let passed = u32::try_from(self.now().since(start).0 / tick).unwrap_or(u32::MAX);
             self.progress.ticks = ticks.iter().map(|before| before.saturating_add(passed)).collect();
             self.fire_timer(node, slot, sink);
             self.deliver_all(most, sink);
         }
+    }
+
+    /// Returns the time, the node and the slot of the timer that is due first.
+    pub(super) fn next_timer(&self) -> Option<(SimTime, NodeId, usize)> {
+        let of_node = |node: NodeId| {
+            self.processes[node.index()].timers.set().into_iter().map(move |(slot, due)| (due, node, slot))
+        };
+        self.cluster().ids().flat_map(of_node).min().map(|(due, node, slot)| (due.time(), node, slot))
     }
 
     /// Lets messages arrive and syncs end, without time passing, until none is left or the run has `most` events.

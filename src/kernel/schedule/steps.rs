@@ -1,5 +1,6 @@
 //! The steps of a schedule, and their execution in a run.
 
+use super::lenient::is_lenient;
 use crate::network::delivery::Envelope;
 use crate::world::{StopReason, World};
 use pessimist_node::{Fault, Kinds, LocalSpan, LossReason, Node, NodeId, SimSpan, Sink, names_timer};
@@ -83,6 +84,10 @@ impl<N: Node> World<N> {
     }
 
     pub(crate) fn step_by_schedule<S: Sink<N>>(&mut self, schedule: &Schedule, sink: &mut S) -> Option<StopReason> {
+        if is_lenient(self.plan()) {
+            return self.step_leniently(schedule, sink);
+        }
+
         let index = self.progress.next;
         let Some(step) = schedule.steps.get(index) else { return Some(StopReason::Scheduled) };
         self.progress.next += 1;
@@ -175,7 +180,7 @@ impl<N: Node> World<N> {
     }
 
     /// Returns the position of a message among those that are on their way.
-    fn find(&self, selector: &MessageSelector) -> Result<usize, String> {
+    pub(super) fn find(&self, selector: &MessageSelector) -> Result<usize, String> {
         let MessageSelector { kind, from, to, nth } = selector;
         let is_it = |envelope: &Envelope<N::Msg>| {
             (envelope.from, envelope.to) == (*from, *to) && envelope.msg.kind() == *kind

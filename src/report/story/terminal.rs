@@ -7,11 +7,11 @@ use super::verdicts::{affirmed, judgements, lesson, own_tests, remarks, shown_vi
 use crate::commands::{RunCommand, ScenarioCommand, with_variant};
 use pessimist_check::{Claim, Judge, Measure, Property, Question, Ruling, Skip, Verdict, Violation};
 use pessimist_explain::{Glyphs, Posed, Printed, Report, RunIndex};
-use pessimist_explore::leader_note;
+use pessimist_explore::{leader_note, regression_note};
 use pessimist_node::{EventId, Fact, Fault};
 use pessimist_scenario::{
-    RecordedRun, Runner, Scenario, describe_recorded_stall, exclusion_note, is_changed, skip_notes, stall_lines,
-    unchecked_note, waiting_for,
+    RecordedRun, Runner, Scenario, describe_recorded_stall, exclusion_note, is_changed, is_regression_test,
+    skip_notes, stall_lines, unchecked_note, waiting_for,
 };
 use pessimist_trace::{COLUMNS, wrap};
 
@@ -106,7 +106,9 @@ impl TerminalStory<'_> {
             lines.splice(..NARRATED_HEAD, head.iter().cloned());
         }
         if let Some(chart) = self.false_condition() {
-            lines.push("How the condition became false, step by step.".to_owned());
+            let what =
+                if self.opened.session.panic().is_some() { "code came to fail" } else { "condition became false" };
+            lines.push(format!("How the {what}, step by step."));
             lines.extend(chart.narrated());
         }
         lines.extend(self.stall(rulings));
@@ -130,7 +132,7 @@ impl TerminalStory<'_> {
         let Some((waiting, last)) = rulings.iter().find_map(waiting) else { return Vec::new() };
 
         let mut account = describe_recorded_stall(opened.session.trace(), waiting, last);
-        if scenario.plan.schedule.is_some() {
+        if scenario.plan.schedule.is_some() && !is_regression_test(scenario) {
             account.extend(stall_lines(
                 "schedule",
                 "it has no further step, so no timer fires. After a fix, search again",
@@ -167,7 +169,9 @@ impl TerminalStory<'_> {
         findings.notes = remarks(scenario, rulings);
         findings.notes.extend(self.runner.and_then(|runner| exclusion_note(scenario, runner)));
         findings.notes.extend(leap_note(scenario, &opened.judge));
-        if self.source == RunSource::Scenario && !is_changed(scenario) {
+        if is_regression_test(scenario) {
+            findings.notes.extend(regression_note(scenario, &opened.judge));
+        } else if self.source == RunSource::Scenario && !is_changed(scenario) {
             findings.notes.extend(skip_notes(scenario, &opened.judge, |_| true));
             findings.notes.extend(leader_note(scenario, &opened.judge));
             findings.notes.extend(unchecked_note(scenario).filter(|_| findings.intro.is_none() || verbose));
@@ -220,7 +224,8 @@ impl TerminalStory<'_> {
         }];
         next.extend(why.map(|id| (self.run_command)("why", &[&id.to_string()])));
         // Other seeds are useful neither for a schedule, which fixes the order of events, nor for a changed or recorded run.
-        if self.scenario.plan.schedule.is_some() || !self.but.is_empty() || self.source != RunSource::Scenario {
+        let is_fixed = self.scenario.plan.schedule.is_some() || is_regression_test(self.scenario);
+        if is_fixed || !self.but.is_empty() || self.source != RunSource::Scenario {
             return next;
         }
         // A thousand runs of a long or slow scenario would take minutes.

@@ -43,7 +43,7 @@ pub fn judgements(
 }
 
 /// Returns whether a scenario expects only that a condition is missed, as a shrunk one does.
-fn is_saved_miss(scenario: &Scenario, claim: &Claim) -> bool {
+pub(super) fn is_saved_miss(scenario: &Scenario, claim: &Claim) -> bool {
     let Claim::Not(inner) = claim else { return false };
     scenario.expect.len() == 1 && matches!(**inner, Claim::Always(_) | Claim::Eventually { .. })
 }

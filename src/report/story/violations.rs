@@ -2,11 +2,11 @@
 
 use super::TerminalStory;
 use super::setting::from_start;
-use super::verdicts::{affirmed, breached_at, shown_violations};
+use super::verdicts::{affirmed, is_saved_miss, shown_violations};
 use pessimist_check::{Claim, Property, Violation};
 use pessimist_explain::{Certainty, Chart, ChartRequest, Glyphs, Report, RunIndex, headed};
 use pessimist_node::{EventId, Fact};
-use pessimist_scenario::{Effect, blame_of, find_causes, guess_causes};
+use pessimist_scenario::{Effect, blame_of, deciding_step, find_causes, guess_causes, is_changed};
 use pessimist_trace::as_sentence;
 use std::sync::Arc;
 
@@ -20,13 +20,30 @@ impl TerminalStory<'_> {
         self.describe_violation(&self.report(&RunIndex::from_trace(self.opened.session.trace()), first, has_file))
     }
 
-    /// Returns the reason why a condition of the scenario has become false, if no violation has a report.
+    /// Returns the reason why a condition has become false or stays false, or why the protocol's code fails, if no violation has a report.
     pub(super) fn false_condition(&self) -> Option<Chart> {
-        let claims = self.scenario.expect.iter().map(|expectation| affirmed(&expectation.claim));
-        let conditions = claims.filter(|claim| matches!(claim, Claim::Always(_)));
-        let event = conditions.filter_map(|claim| breached_at(self.opened, claim)).min()?;
+        let panic = self
+            .opened
+            .session
+            .panic()
+            .map(|panic| panic.event)
+            .filter(|it| self.opened.session.trace().get(*it).is_some());
+        let claims = self.scenario.expect.iter().map(|expectation| &expectation.claim);
+        let event = claims.filter_map(|claim| self.decided_at(claim)).chain(panic).min()?;
         shown_violations(self.scenario, &self.opened.judge).is_empty().then_some(())?;
         Some(self.opened.session.fork(&Arc::default())?.chart(ChartRequest::new(event)))
+    }
+
+    fn decided_at(&self, claim: &Claim) -> Option<EventId> {
+        let (session, wish) = (&self.opened.session, affirmed(claim));
+        // A lesson tells in its own words what it expects to miss.
+        let is_planned = wish != claim && !is_saved_miss(self.scenario, claim);
+        if matches!(wish, Claim::Eventually { .. })
+            && (is_planned || session.panic().is_some() || is_changed(self.scenario))
+        {
+            return None;
+        }
+        deciding_step(session.trace(), &self.opened.judge, wish, session.end())
     }
 
     /// Returns the violations that the story describes, each with whether it is a main one, which is described in full. A secondary

@@ -13,7 +13,8 @@ use crate::text::syntax::{Kind, Node};
 use serde::de::{self, DeserializeOwned, Visitor};
 use std::sync::LazyLock;
 
-const LATER: &[&str] = &["contacts", "prices", "show", "prove", "intro", "lesson", "words", "late", "hunt"];
+const LATER: &[&str] =
+    &["contacts", "prices", "show", "prove", "intro", "lesson", "words", "late", "hunt", "regression"];
 const LATER_IN_GUESS: &[&str] = &["choices"];
 
 #[derive(Default)]
@@ -34,6 +35,8 @@ pub struct LaterFields {
     pub words: WordsText,
     /// The nodes and groups that are down until `Restart` starts them.
     pub late: Vec<At<String>>,
+    /// Whether the scenario is a regression test, whose steps and faults need not all happen.
+    pub regression: bool,
 }
 
 /// Returns the names of all fields that a scenario may have.
@@ -59,6 +62,7 @@ pub fn read(root: &Node) -> Checked<(File, LaterFields)> {
             prove: later(root, "prove")?.unwrap_or_default(),
             intro: later(root, "intro")?,
             lesson: later(root, "lesson")?,
+            regression: later(root, "regression")?.unwrap_or_default(),
             late: later(root, "late")?.unwrap_or_default(),
             words: later(root, "words")?.unwrap_or_default(),
         },

@@ -109,8 +109,8 @@ OTHER FIELDS, all optional  service: {"n1": "5ms"}  inbox: 1024  events: 1000000
     wander: (every: "10s", by: 5, within: 50)
     leap: (at: "10s", how: Repeat)   or Smear("20s") or Step
   disk: (sync: "1ms", mode: Loses)   disks: {"n1": (...)}    sync_holds: Node
-  show: [Clocks, Value("x"), Field("f"), Queue("f"), Effects("paid"),
-    Arrows("f"), Chain("f"), Window("1s", "2s")]   schedule: (steps: [])
+  show: [Clocks, Value("x"), Field("f"), Queue("f"), Effects("e"), Chain("f"),
+    Arrows("f"), Window("1s", "2s")]   schedule: (steps: [])   regression: true
   contacts: {"client": Nearest} or {"c1": "n1"}   whom a client asks first
   workload: [( ... retry: Never (otherwise UntilTimeout), by: Each("client"),
     keys: Uniform(9) or Zipf(keys: 9, exponent: 1) or Hot(keys: 9, share: 0.5))]

@@ -8,14 +8,16 @@ pub use pessimist_node::{Others, Role, Vocabulary};
 pub use reference::Documentation;
 
 use crate::language::decode::decode_body;
+use crate::resolve::claims::check_functions;
+use crate::run::handlers::Handlers;
 use crate::run::prepared::{Claims, Quick, Turns, erased, quick};
 use crate::run::runner::Runner;
 use crate::text::diagnostic::Checked;
-use crate::{Diagnostic, Scenario, syntax};
+use crate::{Diagnostic, Scenario, is_regression_test, syntax};
 use pessimist_check::Measure;
 use pessimist_node::{
-    Catalog, Cluster, ConfigCheck, ErasedConfig, Exclusion, Kinds, LeaderWords, Node, NodeId, Words, with_words,
-    words_of,
+    Catalog, Cluster, ConfigCheck, Erased, ErasedConfig, Exclusion, Kinds, LeaderWords, Node, NodeId, Words,
+    with_words, words_of,
 };
 use settings::{Read, Setting};
 use std::any::type_name;
@@ -61,6 +63,8 @@ pub struct Declared {
     pub messages: Vec<&'static str>,
     /// The kinds of its timers.
     pub timers: Vec<&'static str>,
+    /// Those of both that the program handles itself, and not its built-in clients.
+    pub handlers: Handlers,
     /// Its settings, for the reference.
     pub settings: Vec<Setting>,
     /// Reads the settings from the value of a scenario's field `protocol`.
@@ -162,7 +166,10 @@ impl Protocol {
         if let Some(known) = self.vocabulary {
             vocabulary::check(known, scenario).map_err(|mistake| scenario.diagnostic(mistake))?;
         }
-        scenario.check_kinds(&messages, &self.timer_kinds())?;
+        // A fix may have removed a message that its regression test names.
+        if !is_regression_test(scenario) {
+            scenario.check_kinds(&messages, &self.timer_kinds())?;
+        }
         scenario.check_contacts((self.contacts)(&config, &scenario.plan.cluster))?;
         let claims = Claims {
             conditions: scenario.conditions(),
@@ -171,8 +178,18 @@ impl Protocol {
             goals: scenario.goal_conditions.clone(),
             keeps_messages: crate::resolve::explore::keeps_messages(&scenario.exploration.bounds),
             is_maelstrom: scenario.is_maelstrom(),
+            is_regression_test: is_regression_test(scenario),
+            handlers: match &self.declared {
+                Some(declared) => declared.handlers.clone(),
+                None => Handlers::new(messages.clone(), self.timer_kinds()),
+            },
             measures_bytes: scenario.content.contains(Measure::BytesPerOperation.name()),
         };
+        let functions: Vec<&str> = Erased::conditions(&config).iter().map(|function| function.name).collect();
+        let used =
+            claims.conditions.iter().chain(&claims.invariants).chain(claims.goals.iter().map(|(_, goal)| goal));
+        check_functions(&scenario.tree, used, &functions).map_err(|mistake| scenario.diagnostic(mistake))?;
+
         let mut exclusions = self.exclusions.clone();
         exclusions.extend(self.exclusions_by_settings.iter().flat_map(|exclusions| exclusions(&config)));
         let turns = self.declared.as_ref().and_then(|declared| declared.turns);

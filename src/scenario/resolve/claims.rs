@@ -4,9 +4,10 @@ use super::names::{Names, keys};
 use crate::language::schema::At;
 use crate::text::diagnostic::{Checked, Mistake, Span};
 use crate::text::syntax::Node;
-use pessimist_check::{self as check, COUNTED, Claim, Invariant, State};
+use pessimist_check::{self as check, COUNTED, Claim, Invariant, State, condition_of, is_end};
 use pessimist_condition::{
-    self as condition, Condition, Problem, ROLES, also_as_formula, formula_of, parse_as_formula,
+    self as condition, Condition, Problem, ROLES, also_as_formula, formula_of, is_function, parse_as_formula,
+    parse_as_function,
 };
 use pessimist_kernel::Plan;
 use pessimist_node::{Cluster, SharedSort};
@@ -43,7 +44,10 @@ pub fn check_claim(names: &Names, root: &Node, at: &At<Claim>) -> Checked<()> {
         }
         _ => &None,
     };
-    if let Some(after) = after {
+    if after.as_ref().is_some_and(is_end) && !matches!(claim, Claim::Eventually { within: None, .. }) {
+        return Err(at.mistake("nothing follows the end of a run").label("write  Eventually(that: .., after: End)"));
+    }
+    if let Some(after) = after.as_ref().filter(|after| !is_end(after)) {
         names.since(after, &placed(root, &at.span, after.label()))?;
     }
     check_label(names, root, &at.span, claim.label())
@@ -66,8 +70,31 @@ pub fn check_label(names: &Names, root: &Node, within: &Span, label: Option<&str
 
 pub fn check_condition(names: &Names, root: &Node, within: &Span, text: &str) -> Checked<Condition> {
     let labels = names.rules.iter().filter_map(|rule| rule.label.clone()).collect();
-    parse(text, &names.cluster, names.keys.clone(), Some(labels))
-        .map_err(|problem| underlined(&problem, text, placed(root, within, text).span))
+    parse(text, &names.cluster, names.keys.clone(), Some(labels)).map_err(|problem| {
+        let mistake = underlined(&problem, text, placed(root, within, text).span);
+        let is_misspelt = problem
+            .unknown
+            .as_ref()
+            .is_some_and(|(name, known)| crate::nearest(name, known.iter().map(String::as_str)).is_some());
+        if is_misspelt { mistake } else { mistake.note(FUNCTIONS) }
+    })
+}
+
+const FUNCTIONS: &str = "a function can state any condition. Mark it with @condition, and write only its name: see  pessimist help invariants";
+
+/// Rejects a condition that names a function which the protocol does not have.
+pub fn check_functions<'a>(
+    root: &Node,
+    used: impl Iterator<Item = &'a Arc<Condition>>,
+    known: &[&str],
+) -> Checked<()> {
+    let mut names = used.filter(|condition| is_function(condition)).map(|condition| condition.text());
+    let Some(name) = names.find(|name| !known.contains(name)) else { return Ok(()) };
+
+    let span = ["expect", "explore", "ask"].iter().find_map(|field| root.field(field)?.value.find_text(name));
+    let mistake =
+        Mistake::says(format!("expected a comparison, or the name of a function of the protocol, found {name:?}"));
+    Err(mistake.at(span.unwrap_or_else(|| root.head())).one_of(name, known.iter().copied()).note(FUNCTIONS))
 }
 
 /// Parses a condition. `n1.NAME` makes it a formula about a field of a state, unless the name is a key or nearly one.
@@ -77,17 +104,24 @@ fn parse(
     keys: Option<Vec<String>>,
     labels: Option<Vec<String>>,
 ) -> Result<Condition, Box<Problem>> {
+    if let Some(function) = parse_as_function(text) {
+        return Ok(function);
+    }
+
     let measures = COUNTED.iter().map(|measure| measure.name()).collect();
     let names = condition::Names { cluster, keys, labels, measures, has_states: false };
     let condition = Condition::parse(text, &names).map(|condition| also_as_formula(condition, cluster));
     condition.or_else(|problem| match &problem.unknown {
         // States have more roles than facts have.
         Some((_, known)) if *known == ROLES => parse_as_formula(text, cluster).map_err(|_| problem),
-        Some((name, known))
-            if text[..problem.span.start].ends_with('.')
-                && crate::nearest(name, known.iter().map(String::as_str)).is_none() =>
-        {
-            parse_as_formula(text, cluster).map_err(|_| problem)
+        Some((name, _)) if text[..problem.span.start].ends_with('.') => {
+            if crate::nearest(name, names.keys.iter().flatten().map(String::as_str)).is_some() {
+                let label = "for a field, begin with `each a:`".to_owned();
+                return Err(Box::new(Problem { label, ..*problem }));
+            }
+            // The language that understands more of the text knows better what is wrong.
+            parse_as_formula(text, cluster)
+                .map_err(|other| if other.span.start > problem.span.start { other } else { problem })
         }
         None if names.keys.is_none() => parse_as_formula(text, cluster).map_err(|_| problem),
         _ => Err(problem),
@@ -110,13 +144,7 @@ pub fn underlined(problem: &Problem, text: &str, quoted: Span) -> Box<Mistake> {
 
 /// Returns the conditions in claims, for a judge that must follow them. The conditions are already checked, so all of them can be parsed.
 pub fn conditions<'a>(plan: &Plan, claims: impl Iterator<Item = &'a Claim>) -> Vec<Arc<Condition>> {
-    let text = |claim: &'a Claim| match without_not(claim) {
-        Claim::Always(Invariant { that, .. }) | Claim::Eventually { that: State::Meets(that), .. } => {
-            Some(that.as_str())
-        }
-        _ => None,
-    };
-    let mut texts: Vec<&str> = claims.filter_map(text).collect();
+    let mut texts: Vec<&str> = claims.map(without_not).filter_map(condition_of).collect();
     texts.shared_sort();
     texts.dedup();
     let condition = |text: &str| {

@@ -30,7 +30,7 @@ use names::{Does, Names, RuleName, checked_name};
 use pessimist_check::watch::GoalCondition;
 use pessimist_check::{Answer, Claim, Question};
 use pessimist_condition::Formula;
-use pessimist_kernel::{Action, DiskPlan, Keys, Plan, Rule, RuleId, SyncHolds, Topology, UNNAMED};
+use pessimist_kernel::{Action, DiskPlan, Keys, Plan, Rule, RuleId, SyncHolds, Topology, UNNAMED, make_lenient};
 use pessimist_node::{Cluster, ClusterError, NodeId, SimSpan, SimTime, with_late_nodes, with_words};
 use prices::Prices;
 use rules::KindNames;
@@ -103,6 +103,10 @@ pub fn resolve(root: &Node) -> Checked<Resolved> {
     later.show.iter().try_for_each(|shown| show::check(&names, shown))?;
     let invariant = invariant::resolve(&plan.cluster, &later.prove)?;
     let lesson = own_words::paragraph(later.lesson)?;
+    if later.regression && plan.schedule.is_some() {
+        make_lenient(&mut plan);
+    }
+
     Ok(Resolved {
         invariant,
         file,

@@ -4,6 +4,7 @@
 #![allow(missing_docs, reason = "an item has a comment only if its name and type do not say enough")]
 
 pub(super) mod excerpt;
+pub(super) mod handlers;
 pub(super) mod live;
 pub(super) mod located;
 pub(super) mod outline;

@@ -2,17 +2,19 @@
 
 use super::branches;
 use super::formulas::{NameCheck, Observer, WithFormulas};
+use super::handlers::Handlers;
 use super::live::{Live, LiveRun, Stepper, Watchers};
 use super::model::Model;
 use super::runner::{CheckedRun, Failure, Progress, RecordedRun, Runner, caught};
 use super::session::Session;
 use super::simulated_session::Run;
 use super::skipped::note_planned_faults;
+use super::stalls::deciding_step;
 use super::steered::{Steered, SteeredRun};
 use super::turns::Resume;
 use pessimist_check::watch::{CONDITION_GOAL, GoalCondition, Wanted, Watch, with_conditions};
 use pessimist_check::{
-    Claim, Coverage, Feature, Judge, Measures, Meter, Miss, Traffic, mark_quiet, miss, set_maelstrom_rules,
+    Claim, Coverage, Feature, Judge, Measures, Meter, Traffic, mark_quiet, run_details_mut, set_maelstrom_rules,
     set_observed,
 };
 use pessimist_condition::{Condition, about_facts, formula_of};
@@ -22,7 +24,7 @@ use pessimist_node::{
     ClockReading, Ctx, Effect, Erased, ErasedConfig, Event, EventId, Exclusion, Fact, Kinds, LocalTime, Node, NodeId,
     SimSpan, SimTime, Sink, What, with_words, words_of,
 };
-use pessimist_trace::{Lines, Tree, tree_of};
+use pessimist_trace::{Lines, Trace, Tree, tree_of};
 use std::cell::RefCell;
 use std::sync::Arc;
 
@@ -51,19 +53,20 @@ pub struct Claims {
     pub measures_bytes: bool,
     /// Whether the rules for Maelstrom's nodes apply.
     pub is_maelstrom: bool,
+    pub is_regression_test: bool,
     /// Whether formulas see every message that was sent as still on its way.
     pub keeps_messages: bool,
+    /// The handlers that coverage looks for.
+    pub handlers: Handlers,
 }
 
 impl Claims {
     /// Returns the conditions that fail in a run, each after the event that makes it false.
-    fn false_conditions(&self, judge: &Judge, end: SimTime) -> Vec<(EventId, Claim)> {
+    fn false_conditions(&self, trace: &Trace, judge: &Judge, end: SimTime) -> Vec<(EventId, Claim)> {
         let failed = |claim: &Claim| {
             // A shrunk scenario expects its failure.
             let claim = if let Claim::Not(inner) = claim { inner } else { claim };
-            let Claim::Always(_) = claim else { return None };
-            let Miss::False(event) = miss(judge, claim, end)? else { return None };
-            Some((event, claim.clone()))
+            Some((deciding_step(trace, judge, claim, end)?, claim.clone()))
         };
         self.expected.iter().filter_map(failed).collect()
     }
@@ -143,7 +146,8 @@ pub fn erased(
 ) -> Box<dyn Runner> {
     let quick = quick.map(|quick| (quick, config.clone()));
     let turns = turns.map(|turns| (turns, config.clone()));
-    let names = NameCheck::new(messages.clone());
+    let mut names = NameCheck::new(messages.clone());
+    names.only_fields = claims.is_regression_test;
     Box::new(Prepared::<Erased> { plan, config, messages, quick, turns, claims, names, exclusions })
 }
 
@@ -155,7 +159,7 @@ pub enum Beside {
     Nobody,
     Meter(Meter),
     Traffic(Traffic),
-    Coverage(Box<Coverage>),
+    Coverage(Box<(Coverage, Handlers)>),
 }
 
 impl<N: Node> Sink<N> for Beside {
@@ -192,7 +196,9 @@ impl<N: Node> Prepared<N> {
     /// Returns an observer for the formulas in claims; `None` if there are none.
     fn observer(&self) -> Option<Observer> {
         let formulas: Vec<_> = self.claims.conditions.iter().filter_map(|it| formula_of(it)).cloned().collect();
-        (!formulas.is_empty()).then(|| Observer::new(&self.plan.cluster, formulas, self.claims.keeps_messages))
+        (!formulas.is_empty()).then(|| {
+            Observer::new(&self.plan.cluster, formulas, self.claims.keeps_messages).for_claims(&self.claims.expected)
+        })
     }
 
     fn watchers(&self) -> Watchers {
@@ -227,7 +233,7 @@ impl<N: Node> Prepared<N> {
         if session.over() == StopReason::Quiet {
             mark_quiet(&mut watch.0);
         }
-        session.false_conditions = self.claims.false_conditions(&watch.0, session.end());
+        session.false_conditions = self.claims.false_conditions(session.trace(), &watch.0, session.end());
         session.stuck().map_or(Ok(()), |stuck| Err(Failure::Stuck(stuck.clone())))?;
         Ok(session)
     }
@@ -407,9 +413,11 @@ impl<N: Node> Runner for Prepared<N> {
     }
 
     fn cover(&self, seed: u64) -> Result<(CheckedRun, Vec<Feature>), Failure> {
-        let coverage = Coverage::new(self.plan.cluster.clone());
-        let (judged, beside) = self.watched(seed, self.watch(Beside::Coverage(Box::new(coverage))))?;
+        let coverage = (Coverage::new(self.plan.cluster.clone()), self.claims.handlers.clone());
+        let (mut judged, beside) = self.watched(seed, self.watch(Beside::Coverage(Box::new(coverage))))?;
         let Beside::Coverage(coverage) = beside else { unreachable!("the observer that was passed in is returned") };
+        let (coverage, idle) = *coverage;
+        run_details_mut(&mut judged.judge).idle_handlers = Some(idle.names());
         Ok((judged, coverage.features()))
     }
 

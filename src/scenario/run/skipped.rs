@@ -1,10 +1,12 @@
 //! Finds and describes the faults of a scenario that did nothing in a run. Without them, a run shows less than its author thinks.
 
 use crate::Scenario;
-use pessimist_check::{FaultOrigin, Judge, Skip, set_fault_origins, set_skipped_faults, skipped_faults};
+use pessimist_check::{
+    FaultOrigin, Judge, Skip, run_details_mut, set_fault_origins, set_skipped_faults, skipped_faults,
+};
 use pessimist_kernel::{
     Action, LinkAction, LinkSelector, NodeAction, NodeSelector, Occurrence, Pattern, Rule, RuleState, Trigger, World,
-    breaks, occurrences, rule_state,
+    breaks, has_read_clock, occurrences, rule_state, skipped_steps,
 };
 use pessimist_node::{ClockChange, Node, NodeId};
 use pessimist_trace::cut;
@@ -14,6 +16,9 @@ const LONGEST_FAULT: usize = 40;
 
 /// Reports to the judge what has become of the planned faults, at the end of a run.
 pub(super) fn note_planned_faults<N: Node>(world: &World<N>, judge: &mut Judge) {
+    run_details_mut(judge).has_read_clock = has_read_clock(world);
+    run_details_mut(judge).skipped_steps = skipped_steps(world);
+
     // A schedule replaces the rules.
     let Some(node) = world.cluster().ids().next().filter(|_| world.plan().schedule.is_none()) else { return };
 

@@ -2,8 +2,9 @@
 
 use super::runner::caught;
 use pessimist_condition::{Data, Message, Number};
-use pessimist_node::{ClockReading, Cluster, Ctx, Kinds, Node, NodeId};
+use pessimist_node::{ClockReading, Cluster, Ctx, Kinds, Node, NodeId, SET_MARK, with_marked_sets};
 use pessimist_trace::{Tree, tree_of};
+use serde::Serialize;
 use std::sync::Arc;
 
 type Fields = Vec<(Arc<str>, Data)>;
@@ -25,9 +26,9 @@ pub fn node_state<N: Node>(
     config: &N::Config,
     cluster: &Cluster,
 ) -> NodeState {
-    let stored = data(&tree_of(disk, cluster), cluster);
+    let stored = value_of(disk, cluster);
     let mut fields = match state {
-        Some(state) => fields_of(data(&tree_of(state, cluster), cluster)),
+        Some(state) => fields_of(value_of(state, cluster)),
         None => fields_of(stored.clone()),
     };
     let own = fields.len();
@@ -62,12 +63,12 @@ fn term_after_restart<N: Node>(node: NodeId, disk: &N::Disk, config: &N::Config,
     let mut first = |_| 0;
     let mut ctx = Ctx::<N>::new(node, cluster, ClockReading::default(), &mut effects, &mut first);
     let state = caught(|| N::boot(&mut ctx, config, disk)).ok()?;
-    let own = fields_of(data(&tree_of(&state, cluster), cluster)).into_iter().find(|(name, _)| **name == *"term");
+    let own = fields_of(value_of(&state, cluster)).into_iter().find(|(name, _)| **name == *"term");
     own.map(|(_, term)| term).or_else(|| term_in_badge(&state))
 }
 
 pub fn message<N: Node>(from: NodeId, to: NodeId, msg: &N::Msg, cluster: &Cluster) -> Message {
-    let fields = match data(&tree_of(msg, cluster), cluster) {
+    let fields = match value_of(msg, cluster) {
         Data::Word(_) => Vec::new(),
         content => fields_of(content),
     };
@@ -80,6 +81,10 @@ fn fields_of(value: Data) -> Fields {
         Data::Record(_, fields) => fields.to_vec(),
         value => vec![("value".into(), value)],
     }
+}
+
+fn value_of(value: &impl Serialize, cluster: &Cluster) -> Data {
+    data(&with_marked_sets(|| tree_of(value, cluster)), cluster)
 }
 
 fn data(tree: &Tree, cluster: &Cluster) -> Data {
@@ -100,6 +105,10 @@ fn data(tree: &Tree, cluster: &Cluster) -> Data {
             (*name).into(),
             fields.iter().map(|(name, value)| ((*name).into(), data(value, cluster))).collect(),
         ),
+        Tree::Named(SET_MARK, items) => match data(items, cluster) {
+            Data::List(items) => Data::Set(items),
+            other => other,
+        },
         Tree::Named(name, content) => Data::Record((*name).into(), fields_of(data(content, cluster)).into()),
         Tree::Log(_) | Tree::LeftOut(_) => unreachable!("a whole tree has no chunks, and omits nothing"),
     }

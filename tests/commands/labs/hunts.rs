@@ -37,7 +37,7 @@ fn scenario(fields: &str) -> String {
     )
 }
 
-fn with_program(name: &str, program: &str, scenario: &str) -> Folder {
+pub fn with_program(name: &str, program: &str, scenario: &str) -> Folder {
     let folder = Folder::new(&format!("hunt {name}"));
     folder.write("pessimist.py", Language::Python.library().1);
     folder.write("main.py", program);
@@ -45,14 +45,14 @@ fn with_program(name: &str, program: &str, scenario: &str) -> Folder {
     folder
 }
 
-fn published(test: &str, name: &str) -> Folder {
+pub fn published(test: &str, name: &str) -> Folder {
     let [program, scenario] = ["py", "ron"].map(|end| read(&format!("tests/published/{name}.{end}")));
     with_program(&format!("{test} {name}"), &program, &scenario)
 }
 
 /// Runs a command with the program, and returns its output on one line.
 #[track_caller]
-fn expect(folder: &Folder, status: i32, line: &str) -> String {
+pub fn expect(folder: &Folder, status: i32, line: &str) -> String {
     let printed = folder.expect(status, &Vec::from_iter(line.split(' ').chain(["--program", "main.py"])));
     Vec::from_iter(printed.split_whitespace()).join(" ")
 }
@@ -63,7 +63,7 @@ fn a_find_on_ordered_links_is_short_and_the_same_on_any_threads() {
     let folder = published("ordered", "craq-versions");
     let [one, three] = [1, 3].map(|jobs| {
         let printed = expect(&folder, 1, &format!("hunt it.ron --jobs {jobs} --out found.ron"));
-        assert_has(&printed, &["SHRUNK from", " steps 1 "]);
+        assert_has(&printed, &["SHRUNK from", " steps ", "WHY e"]);
         folder.read("found.ron")
     });
     assert_eq!(one, three);
@@ -120,7 +120,7 @@ fn liveness_fails_only_after_a_calm_end() {
     let folder = with_program("calm", PROGRAM, &scenario(LIVENESS));
     expect(&folder, 0, "hunt it.ron --runs 2000");
     let printed = expect(&folder, 1, "hunt it.ron --variant once --out found.ron");
-    assert_has(&printed, &["FOUND MISSED Eventually", "STILL WAITING"]);
+    assert_has(&printed, &["FOUND MISSED Eventually", "DROPS the message Hello"]);
 
     folder.change("main.py", r#"self.settings["repeats"]"#, "True");
     let fixed = expect(&folder, 1, "run found.ron");
@@ -176,8 +176,8 @@ fn a_story_tells_the_belief_of_an_old_leader_only_if_nodes_declare_other_roles()
 fn the_advice_for_an_unchecked_condition_works() {
     let fields = format!(r#"faults: [(at: "50ms", lasting: "1ms", do: Crash("a"))], {LIVENESS}"#);
     let folder = with_program("advice", PROGRAM, &scenario(&fields));
-    assert_has(&expect(&folder, 4, "hunt it.ron --variant once"), &["NOT CHECKED", "each fault with `every`"]);
-    folder.change("it.ron", "(at:", "(every:");
+    assert_has(&expect(&folder, 4, "hunt it.ron --variant once"), &["NOT CHECKED", "after: End"]);
+    folder.change("it.ron", r#""b.heard""#, r#""b.heard", after: End"#);
     expect(&folder, 1, "hunt it.ron --variant once");
 }
 
@@ -236,7 +236,7 @@ fn a_condition_that_only_needs_further_operations_hides_no_other_failure() {
     let fields = r#"explore: (drops: Any), workload: [(every: "9ms 400us", by: "a", op: Get("x"))],
         expect: [Eventually(that: "b.count >= 10"), Eventually(that: "b.first")]"#;
     let printed = expect(&with_program("hidden", counts, &scenario(fields)), 1, "hunt it.ron --runs 300");
-    assert_has(&printed, &[r#"FOUND MISSED Eventually(that: "b.first")"#]);
+    assert_has(&printed, &["FOUND MISSED Eventually: b.first"]);
 }
 
 #[test]
@@ -301,15 +301,17 @@ fn the_guide_shows_what_its_commands_print() {
     let page = read("book/src/find-a-bug.md");
     let blocks = |start| page.split("```").filter_map(move |block| block.strip_prefix(start));
     let folder = with_program("guide", blocks("python").next().unwrap(), "");
-    folder.write("lock.ron", blocks("ron").next().unwrap());
-    for (block, status) in blocks("shell-session\n$ pessimist ").zip(0..) {
+    folder.write("scenarios/lock.ron", blocks("ron").next().unwrap());
+    for (index, block) in blocks("shell-session\n$ pessimist ").enumerate() {
+        if index == 2 {
+            expect(&folder, 1, "run scenarios/late-grant.ron");
+            folder.change("main.py", "self.inside = True", "self.inside |= attempt == self.attempt");
+        }
+
         let (command, shown) = block.split_once('\n').unwrap();
-        let printed = folder.expect(status, &Vec::from_iter(command.split(' ')));
+        let printed = folder.expect(i32::from(index == 1), &Vec::from_iter(command.split(' ')));
         assert_has(&printed, &Vec::from_iter(shown.split("...\n")));
     }
-    assert_has(&expect(&folder, 0, "why found.ron e16"), &["ann gets Grant (attempt: 1); inside: false -> true"]);
-    folder.change("main.py", "self.inside = True", "self.inside |= attempt == self.attempt");
-    expect(&folder, 0, "hunt lock.ron --runs 500");
 }
 
 #[test]

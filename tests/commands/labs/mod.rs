@@ -7,6 +7,7 @@ use regex::Regex;
 use std::fs;
 use std::path::Path;
 
+mod conditions;
 mod copies;
 #[cfg(unix)]
 mod grading;
@@ -15,6 +16,7 @@ mod hunts;
 mod laptops;
 mod marks;
 mod ours;
+mod regressions;
 mod released;
 mod scripts;
 mod source;

@@ -132,7 +132,7 @@ fn export_page(
     let runner = &prepared.runner;
     let judge = |seed| runner.judge(seed);
     let explained = opened.session.trace().len() <= MOST_EXPLAINED;
-    let film = Film::new(Filmed {
+    let mut film = Film::new(Filmed {
         scenario: &prepared.scenario,
         opened,
         rulings: &rulings,
@@ -140,6 +140,9 @@ fn export_page(
         explained,
         from,
     });
+    if invocation.printer.program.is_some() || invocation.printer.bin.is_some() {
+        film.set_command(for_others(&prepared.command("view", &[])));
+    }
     write_to(&invocation.inputs, run.out.as_deref(), |out| Ok(page(&film, diagram, &mut out.clone())?))
 }
 

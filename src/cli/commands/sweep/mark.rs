@@ -126,7 +126,7 @@ pub fn changed_file(invocation: &Invocation, mark: &ProgramMark) -> Result<Optio
 }
 
 /// Finds the files for the value of `--program` or `--bin`.
-fn files_of(named: &str) -> ProgramFiles {
+pub fn files_of(named: &str) -> ProgramFiles {
     let words = if Path::new(named).exists() { vec![named.to_owned()] } else { split(named).unwrap_or_default() };
     ProgramFiles::find(&words, |folder| match Language::in_folder(folder)[..] {
         [language] => Some(folder.join(language.main_file())),

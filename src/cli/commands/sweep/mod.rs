@@ -3,6 +3,8 @@
 mod mark;
 
 pub use mark::changed_file;
+#[cfg(feature = "tui")]
+pub use mark::files_of;
 
 use crate::arguments::{Plain, seeds};
 use crate::error::{CliError, Exit};
@@ -44,7 +46,7 @@ pub struct Sweep {
     /// Save results to this file during the sweep; to resume, repeat the same command with the same program
     #[arg(long, value_name = "FILE")]
     pub out: Option<PathBuf>,
-    /// Report which kinds of states and faults the seeds reach
+    /// Report which kinds of states and faults the seeds reach, and which handlers never run
     #[arg(long)]
     pub coverage: bool,
     /// Stop after N seeds in a row have reached no new kind of state or fault

@@ -8,6 +8,8 @@ mod code;
 mod screen;
 #[cfg(feature = "tui")]
 mod visits;
+#[cfg(feature = "tui")]
+mod watch;
 
 use crate::arguments::{Plain, Which};
 use crate::commands::list;
@@ -44,7 +46,7 @@ pub struct View {
     /// Ask generated questions too: who leads, what is committed, what a read returns; see scores
     #[arg(long)]
     pub quiz: bool,
-    /// Reload the run whenever the scenario file changes
+    /// Reload the run whenever the scenario file or the program changes
     #[arg(long)]
     pub watch: bool,
 }

@@ -1,7 +1,8 @@
 //! Opens the debugger with a run or with another system's log.
 
-use super::branches::{BranchRunner, watched};
+use super::branches::BranchRunner;
 use super::code::with_code;
+use super::watch::Watched;
 use super::{View, visits};
 use crate::arguments::{Color, Which};
 use crate::catalog::{Index, Outline, outlines};
@@ -61,11 +62,18 @@ pub fn view(invocation: &Invocation, view: &View) -> Result<Exit, CliError> {
     let start = view.at.as_deref().map(|text| parse_moment(text, opened.session.trace())).transpose()?;
     let scenario = &prepared.scenario;
     let is_simulated = prepared.log().is_none();
-    let is_free =
-        is_simulated && scenario.plan.schedule.is_none() && prepared.record().is_none_or(RecordedTrace::is_same);
-    let watched = if view.watch { Some(watched(invocation, view)?) } else { None };
-    let futures =
-        BranchRunner { invocation, scenario: scenario.clone(), view, no_ask, folder: state_folder(), watched };
+    let is_free = is_simulated
+        && (view.watch || scenario.plan.schedule.is_none())
+        && prepared.record().is_none_or(RecordedTrace::is_same);
+    let watched = if view.watch { Some(Watched::new(invocation, view)?) } else { None };
+    let futures = BranchRunner {
+        invocation: invocation.clone(),
+        scenario: scenario.clone(),
+        view,
+        no_ask,
+        folder: state_folder(),
+        watched,
+    };
     let is_changed = !view.which.but.is_empty();
     let mut writer =
         ScoreWriter::new(score_file(), &view.which.scenario, view.which.variant.as_deref(), scenario.plan.seed);

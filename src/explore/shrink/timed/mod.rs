@@ -5,6 +5,7 @@
 
 mod edits;
 mod entries;
+mod outages;
 mod targets;
 mod times;
 
@@ -155,6 +156,9 @@ impl<'a> Timed<'a> {
         }
         // Most faults of a walk are needless, and with other seeds the needed ones would hit other messages.
         if self.reason.keep.is_find && self.has_faults_of_messages() {
+            if !self.reason.sought.is_safety() {
+                self.keep_only_outages(tries);
+            }
             self.reduce_lists(&[&["faults"], &["workload"]], tries);
         }
         if self.has_streams() {

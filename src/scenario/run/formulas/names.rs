@@ -16,12 +16,14 @@ const MOST_TRIALS: usize = 10_000;
 #[derive(Clone)]
 pub struct NameCheck {
     kinds: Vec<&'static str>,
+    /// Whether only the names of fields are checked. After a fix, the bad value in a regression test may not exist any more.
+    pub only_fields: bool,
     examples: Arc<OnceLock<Vocabulary>>,
 }
 
 impl NameCheck {
     pub fn new(kinds: Vec<&'static str>) -> Self {
-        NameCheck { kinds, examples: Arc::default() }
+        NameCheck { kinds, only_fields: false, examples: Arc::default() }
     }
 
     /// Describes a part of the formula that fits neither what was `seen`, nor other states that the nodes can have.
@@ -32,10 +34,15 @@ impl NameCheck {
         plan: &Plan,
         config: &N::Config,
     ) -> Option<String> {
-        seen.check(formula, &plan.cluster, &self.kinds).err()?;
+        // Only programs print, and they mark all their sets.
+        let hides_sets = !N::prints_notes(config);
+        seen.check(formula, &plan.cluster, &self.kinds, hides_sets).err()?;
         let mut all = seen.clone();
         all.add_all(self.examples::<N>(plan, config));
-        let problem = all.check(formula, &plan.cluster, &self.kinds).err()?;
+        let problem = all.check(formula, &plan.cluster, &self.kinds, hides_sets).err()?;
+        if self.only_fields && !formula.text()[..problem.span.start].ends_with('.') {
+            return None;
+        }
         let Some((name, known)) = &problem.unknown else {
             return Some(format!("{}; {}", problem.message, problem.label));
         };
@@ -51,7 +58,7 @@ impl NameCheck {
 
     /// Returns whether the formula fits the states that the nodes can have.
     pub fn fits<N: Node>(&self, formula: &Formula, plan: &Plan, config: &N::Config) -> bool {
-        self.examples::<N>(plan, config).check(formula, &plan.cluster, &self.kinds).is_ok()
+        self.examples::<N>(plan, config).check(formula, &plan.cluster, &self.kinds, false).is_ok()
     }
 
     fn examples<N: Node>(&self, plan: &Plan, config: &N::Config) -> &Vocabulary {

@@ -1,11 +1,14 @@
 //! Judges formulas after each step of a run.
 
 use super::NameCheck;
+use super::functions::FollowedFunction;
+use crate::resolve::claims::without_not;
 use crate::run::states::{message, node_state};
+use pessimist_check::{Claim, condition_of, is_end};
 use pessimist_condition::{Formula, Message, Observed, Possible, Step, Tracker, Truth, Vocabulary};
 use pessimist_kernel::World;
 use pessimist_node::{
-    Cluster, Event, EventId, Kinds, Node, NodeId, Sink, SortedMap, SortedSet, What, fingerprint, starts_late,
+    Cluster, Event, EventId, Kinds, Node, NodeId, SimTime, Sink, SortedMap, SortedSet, What, fingerprint, starts_late,
 };
 use std::sync::Arc;
 
@@ -13,6 +16,7 @@ use std::sync::Arc;
 pub struct Observer {
     cluster: Cluster,
     formulas: Vec<Followed>,
+    functions: Vec<FollowedFunction>,
     tracker: Tracker,
     /// Whether a message stays on its way after it has arrived, as in the scenario's searches and proofs.
     keeps_messages: bool,
@@ -34,6 +38,8 @@ pub struct Observer {
 struct Followed {
     formula: Formula,
     steps: Vec<Step>,
+    /// The last moment at which a value in it has changed.
+    touched: (EventId, SimTime),
     /// Its number in the tracker, and that of its premise until that is true.
     number: usize,
     premise: Option<usize>,
@@ -41,6 +47,7 @@ struct Followed {
 
 impl Observer {
     pub fn new(cluster: &Cluster, formulas: Vec<Formula>, keeps_messages: bool) -> Self {
+        let (functions, formulas): (Vec<_>, Vec<_>) = formulas.into_iter().partition(Formula::is_function);
         let mut kinds = SortedMap::new();
         for (kind, is_sent) in formulas.iter().flat_map(Formula::kinds) {
             *kinds.entry(kind).or_insert(keeps_messages) |= is_sent;
@@ -50,11 +57,13 @@ impl Observer {
             number: tracker.add(&formula),
             premise: formula.premise().map(|premise| tracker.add(&premise)),
             steps: Vec::new(),
+            touched: (EventId(0), SimTime::ZERO),
             formula,
         };
         Observer {
             cluster: cluster.clone(),
             formulas: formulas.into_iter().map(follow).collect(),
+            functions: functions.iter().map(|it| FollowedFunction::new(it.text())).collect(),
             tracker,
             keeps_messages,
             kinds,
@@ -67,11 +76,32 @@ impl Observer {
         }
     }
 
+    /// Marks the functions that these claims use only at the end of a run.
+    pub fn for_claims(mut self, claims: &[Claim]) -> Self {
+        for function in &mut self.functions {
+            let mut own =
+                claims.iter().map(without_not).filter(|it| condition_of(it) == Some(&*function.name)).peekable();
+            function.is_about_the_end = own.peek().is_some()
+                && own.all(|it| matches!(it, Claim::Eventually { after: Some(after), .. } if is_end(after)));
+        }
+        self
+    }
+
     /// Judges the formulas in the world whose events it has received.
     pub fn look<N: Node>(&mut self, world: &World<N>, config: &N::Config) {
         if !std::mem::take(&mut self.is_due) {
             return;
         }
+        for function in &mut self.functions {
+            function.look(world, config);
+        }
+        if !self.formulas.is_empty() {
+            self.update_tracker(world, config);
+            self.judge_formulas(EventId(world.events() - 1), world.now());
+        }
+    }
+
+    fn update_tracker<N: Node>(&mut self, world: &World<N>, config: &N::Config) {
         self.tracker.set_messages(self.messages(world));
         for node in std::mem::take(&mut self.stale) {
             let timers: Vec<&str> = world.timers(node).into_iter().map(|(timer, _)| timer.kind()).collect();
@@ -88,14 +118,21 @@ impl Observer {
                 self.tracker.set_node(node, state.record);
             }
         }
-        for Followed { formula, steps, number, premise } in &mut self.formulas {
+    }
+
+    fn judge_formulas(&mut self, event: EventId, time: SimTime) {
+        for followed in self.formulas.iter_mut().filter(|it| self.tracker.is_touched(it.number)) {
+            followed.touched = (event, time);
+        }
+
+        for Followed { formula, steps, number, premise, .. } in &mut self.formulas {
             if let Some(premise) = premise.take_if(|premise| self.tracker.holds(*premise)) {
                 self.tracker.drop_formula(premise);
             }
             let holds = Some(self.tracker.holds(*number));
             if steps.last().is_none_or(|last| last.holds != holds) {
                 let values = self.tracker.in_world(|state| formula.witnesses_with_values(state)).join(", ").into();
-                steps.push(Step { event: EventId(world.events() - 1), time: world.now(), holds, values });
+                steps.push(Step { event, time, holds, values });
             }
         }
     }
@@ -118,19 +155,14 @@ impl Observer {
         all
     }
 
-    /// Returns the result for each formula, in their order.
+    /// Returns the result for each formula.
     pub fn results<N: Node>(&self, names: &NameCheck, world: &World<N>, config: &N::Config) -> Vec<Observed> {
-        let result = |Followed { formula, steps, premise, .. }: &Followed| {
+        let result = |Followed { formula, steps, premise, touched, .. }: &Followed| {
             let mut steps = steps.clone();
             // A formula that is still false can have other values by now.
             if steps.last().is_some_and(|last| last.holds == Some(false)) {
                 let values = self.tracker.in_world(|state| formula.witnesses_with_values(state)).join(", ").into();
-                steps.push(Step {
-                    event: EventId(world.events() - 1),
-                    time: world.now(),
-                    holds: Some(false),
-                    values,
-                });
+                steps.push(Step { event: touched.0, time: touched.1, holds: Some(false), values });
             }
             Observed {
                 is_vacuous: premise.is_some(),
@@ -138,7 +170,7 @@ impl Observer {
                 steps: names.mistake::<N>(formula, &self.vocabulary, world.plan(), config).map_or(Ok(steps), Err),
             }
         };
-        self.formulas.iter().map(result).collect()
+        self.formulas.iter().map(result).chain(self.functions.iter().map(FollowedFunction::result)).collect()
     }
 }
 

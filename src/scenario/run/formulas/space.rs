@@ -1,14 +1,15 @@
 //! Judges formulas in each state of a search.
 
 use super::NameCheck;
+use super::functions::{call, function_called};
 use crate::Exploration;
 use crate::run::states::{message, node_state};
 use pessimist_check::watch::{GoalCondition, Wanted, Watch, judged_condition};
 use pessimist_condition::{Condition, Data, Formula, Message, Vocabulary, World, formula_of};
 use pessimist_kernel::search::{Action, Arrivals, Desk, Flaw, Machines, Print, Renumber, Space, Successors};
 use pessimist_kernel::{Contents, Plan, Schedule};
-use pessimist_node::{Node, SortedMap};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use pessimist_node::{FunctionResult, GlobalState, Node, SortedMap};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 
 /// Maximum number of states whose marks a worker remembers, because many steps lead to the same state. Our choice: a few megabytes.
 const REMEMBERED: usize = 1 << 16;
@@ -24,6 +25,8 @@ pub struct WithFormulas<N: Node> {
     premises: Vec<(u32, Option<Formula>)>,
     names: NameCheck,
     vocabulary: Mutex<Vocabulary>,
+    /// The first error that a function has raised.
+    mistake: OnceLock<String>,
 }
 
 /// A worker's desk, with the values for its numbers.
@@ -66,11 +69,36 @@ impl<N: Node> WithFormulas<N> {
         };
         let premises = invariants.iter().enumerate().filter_map(premise).collect();
         let (plan, config, names) = (plan.clone(), config.clone(), names.clone());
-        Box::new(WithFormulas { space, plan, config, formulas, goals, premises, names, vocabulary: Mutex::default() })
+        Box::new(WithFormulas {
+            space,
+            plan,
+            config,
+            formulas,
+            goals,
+            premises,
+            names,
+            vocabulary: Mutex::default(),
+            mistake: OnceLock::new(),
+        })
     }
 
     fn vocabulary(&self) -> MutexGuard<'_, Vocabulary> {
         self.vocabulary.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// An error counts as false, so that the search for a broken invariant ends at once.
+    fn function_holds(&self, name: &str, contents: &Contents<'_, N, Watch>, state: &[u32]) -> bool {
+        let function = function_called::<N>(&self.config, name).expect("the registry has checked the name");
+        let (machines, messages) = contents.numbers(state);
+        let messages =
+            messages.into_iter().filter(|_| function.reads_messages).map(|it| contents.message(it)).collect();
+        let state = GlobalState::new(&self.plan.cluster, |node| contents.machine(machines[node.index()]).0, messages);
+
+        let result = call(&function, &state);
+        if let FunctionResult::Failed(mistake) = &result {
+            self.mistake.get_or_init(|| format!("the function {name} fails: {mistake}"));
+        }
+        result == FunctionResult::True
     }
 
     fn marks(&self, own: &mut Own, state: &[u32], print: Print) -> u64 {
@@ -98,11 +126,16 @@ impl<N: Node> WithFormulas<N> {
             own.messages.entry(number).or_insert_with(convert).clone()
         });
         let mut world = World::from_state(cluster, &nodes.collect::<Vec<_>>(), &messages.collect::<Vec<_>>());
-        let broken = self.formulas.iter().filter(|(_, formula)| !formula.holds(&mut world));
+        let mut holds = |formula: &Formula| match formula.is_function() {
+            true => self.function_holds(formula.text(), &contents, state),
+            false => formula.holds(&mut world),
+        };
+
+        let broken = self.formulas.iter().filter(|(_, formula)| !holds(formula));
         let marks = broken.fold(0, |marks, (mark, _)| marks | 1 << mark);
-        let met = self.premises.iter().filter(|(_, premise)| premise.as_ref().is_none_or(|it| it.holds(&mut world)));
+        let met = self.premises.iter().filter(|(_, premise)| premise.as_ref().is_none_or(&mut holds));
         let marks = met.fold(marks, |marks, (mark, _)| marks | 1 << mark);
-        let reached = self.goals.iter().filter(|(_, goal)| goal.holds(&mut world));
+        let reached = self.goals.iter().filter(|(_, goal)| holds(goal));
         let marks = reached.fold(marks, |marks, (mark, _)| marks | 1 << mark);
         if own.marks.len() == REMEMBERED {
             own.marks.clear();
@@ -168,6 +201,9 @@ impl<N: Node> Space for WithFormulas<N> {
     }
 
     fn unknown_name(&self) -> Option<String> {
+        if let Some(mistake) = self.mistake.get() {
+            return Some(mistake.clone());
+        }
         self.formulas.iter().chain(&self.goals).find_map(|(_, formula)| {
             let mistake = self.names.mistake::<N>(formula, &self.vocabulary(), &self.plan, &self.config)?;
             Some(format!("{}: {mistake}", formula.text()))

@@ -110,7 +110,11 @@ impl Outcome {
     }
 
     pub fn is_final(&self) -> bool {
-        !matches!(self, Outcome::Broken(broken) if !broken.is_final)
+        match self {
+            Outcome::Broken(broken) => broken.is_final,
+            Outcome::False(_, claim) => matches!(**claim, Claim::Always(_)),
+            Outcome::Told(_) | Outcome::Elected(_) => true,
+        }
     }
 
     /// Runs a plan. Returns whether the outcome of `trace` happens there too, and the number of events. A run that fails has no outcome.
@@ -121,10 +125,12 @@ impl Outcome {
                 .judge(seed)
                 .ok()
                 .map(|run| (broken.happens_again(&run.judge, at_same_node), run.events as usize)),
-            Outcome::False(_, claim) => runner
-                .judge(seed)
-                .ok()
-                .map(|run| (matches!(miss(&run.judge, claim, run.end), Some(Miss::False(_))), run.events as usize)),
+            Outcome::False(_, claim) => runner.judge(seed).ok().map(|run| {
+                (
+                    matches!(miss(&run.judge, claim, run.end), Some(Miss::False(_) | Miss::NotReached(_))),
+                    run.events as usize,
+                )
+            }),
             Outcome::Told(event) => {
                 opened().map(|it| (is_answered_again(trace, *event, it.trace()), it.trace().len()))
             }

@@ -1,16 +1,17 @@
 //! Answers the questions of an explanation: repeats a run, some of its steps, or the run without some of its faults.
 
 use super::Run;
+use crate::run::formulas::function_called;
 use crate::run::needed::{Findings, causes_behind, causes_of_false, names_events};
 use crate::run::prepared::{runner, runner_with};
 use crate::run::session::Session;
 use crate::run::spread::{answer, spread};
 use crate::run::tape::record;
-use pessimist_check::Claim;
+use pessimist_check::{Claim, condition_of};
 use pessimist_explain::{Blame, Causes, NeededFault, Replayer, Spread, Tape};
 use pessimist_kernel::{Plan, Replacement, World, replace_operations};
 use pessimist_node::{Datum, EventId, Node, OperationId};
-use pessimist_trace::{Change, Tree};
+use pessimist_trace::{Change, Tree, outline_of};
 use std::ops::Range;
 use std::sync::Arc;
 
@@ -22,6 +23,17 @@ impl<N: Node> Run<N> {
     fn false_claim(&self, event: EventId) -> Option<&Claim> {
         let found = self.false_conditions.iter().find(|(at, _)| self.step_of(*at) == self.step_of(event));
         found.map(|(_, claim)| claim)
+    }
+
+    /// Returns the fields of the nodes that run at the end.
+    fn field_names(&self) -> Vec<&'static str> {
+        let mut names = Vec::new();
+        for node in self.last.cluster().ids().filter_map(|node| self.last.node(node)) {
+            if let Tree::Struct(_, fields) = outline_of(node, self.last.cluster()).content() {
+                names.extend(fields.iter().map(|(name, _)| *name));
+            }
+        }
+        names
     }
 
     pub(super) fn record_tape(&self, events: Range<u32>) -> Arc<dyn Tape> {
@@ -88,7 +100,33 @@ impl<N: Node> Replayer for Run<N> {
     }
 
     fn false_condition(&mut self, event: EventId) -> Option<String> {
-        let Claim::Always(invariant) = self.false_claim(event)? else { return None };
-        Some(invariant.that.clone())
+        let own_words = match Session::panic(self).filter(|panic| panic.event == event) {
+            Some(panic) => panic.text.split_once('\n').map_or(&*panic.text, |(_, error)| error).to_owned(),
+            None => match condition_of(self.false_claim(event)?)
+                .map(|text| (text, function_called::<N>(&self.config, text)))
+            {
+                Some((text, None)) => return Some(text.to_owned()),
+                Some((_, Some(function))) => function.words.join(" "),
+                None => String::new(),
+            },
+        };
+
+        // Code that names no field reads them through other code, so any of them may matter.
+        let fields = self.field_names();
+        let names_a_field =
+            own_words.split(|it: char| !it.is_alphanumeric() && it != '_').any(|word| fields.contains(&word));
+        Some(if names_a_field { own_words } else { fields.join(" ") })
+    }
+
+    fn failure_note(&mut self, event: EventId) -> Option<&'static str> {
+        if Session::panic(self).is_some_and(|panic| panic.event == event) {
+            return Some("the code FAILS");
+        }
+        let Claim::Eventually { that, .. } = self.false_claim(event)? else { return None };
+        Some(if that.label().is_some() {
+            "the call gets no further"
+        } else {
+            "the condition stays FALSE from here on"
+        })
     }
 }

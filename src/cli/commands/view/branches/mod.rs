@@ -1,9 +1,8 @@
 //! Branches: runs that the user has changed in the debugger. Each comes from running the scenario again.
-#![expect(clippy::disallowed_types, reason = "a file's modification time is wall-clock time")]
-
 mod kept;
 
 use super::View;
+use super::watch::Watched;
 use crate::error::CliError;
 use crate::invocation::Invocation;
 use crate::prepared_run::PreparedRun;
@@ -16,30 +15,40 @@ use pessimist_trace::{Digest, Lines};
 use pessimist_tui::{Edit, Future, Futures, Running, Staged, Task};
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
-use std::time::SystemTime;
 
 /// The user's manual actions on a run, carried out by running the scenario again.
 pub struct BranchRunner<'a> {
-    pub invocation: &'a Invocation<'a>,
+    pub invocation: Invocation<'a>,
     /// The run without manual actions.
     pub scenario: Scenario,
     pub view: &'a View,
     pub no_ask: bool,
     /// The folder for saved branches, or the reason why there is none.
     pub folder: Result<PathBuf, String>,
-    /// The watched file and its last modification time.
-    pub watched: Option<(PathBuf, Option<SystemTime>)>,
+    pub watched: Option<Watched>,
 }
 
 impl BranchRunner<'_> {
     fn prepare(&self, edits: &[Edit]) -> Result<PreparedRun, String> {
+        if self.scenario.plan.schedule.is_some() && !edits.is_empty() {
+            return Err("this run has a fixed order of events, so it cannot be changed".to_owned());
+        }
+
         let mut scenario = self.scenario.clone();
         for entry in edits.iter().flat_map(|edit| &edit.entries) {
             let with = scenario.with_entries(entry.list, std::slice::from_ref(&entry.text));
             scenario = with.map_err(|mistake| mistake.to_string())?;
         }
         let which = &self.view.which;
-        PreparedRun::new(self.invocation, scenario, &which.scenario, which.variant.as_deref()).map_err(error_text)
+        PreparedRun::new(&self.invocation, scenario, &which.scenario, which.variant.as_deref()).map_err(error_text)
+    }
+
+    /// Starts the program anew, and reads the scenario again. After a mistake in either, both stay as they were.
+    fn reload(&mut self) -> Result<(), CliError> {
+        let invocation = self.invocation.clone().start_program()?;
+        self.scenario = prepare_with_changes(&invocation, &self.view.which)?.scenario;
+        self.invocation = invocation;
+        Ok(())
     }
 
     fn text(&self, edits: &[Edit]) -> Result<String, String> {
@@ -92,7 +101,7 @@ impl Futures for BranchRunner<'_> {
             _ => format!("{path}: {why}; nothing was saved"),
         })?;
         // The written file is read and run, to check that it reproduces the same run.
-        let runs = [self.prepare(edits)?, PreparedRun::from_text(self.invocation, path, &text).map_err(error_text)?];
+        let runs = [self.prepare(edits)?, PreparedRun::from_text(&self.invocation, path, &text).map_err(error_text)?];
         let command = self.invocation.printer.command(&["run", path]);
         let path = path.to_owned();
         Ok(Box::new(move |work| {
@@ -136,18 +145,14 @@ impl Futures for BranchRunner<'_> {
     }
 
     fn reloading(&mut self) -> Option<Result<Running, String>> {
-        let (path, before) = self.watched.as_mut()?;
-        let now = written(path);
-        if now == *before {
+        let watched = self.watched.as_mut()?;
+        if !watched.has_changed() {
             return None;
         }
-        *before = now;
-        let prepared = match prepare_with_changes(self.invocation, &self.view.which) {
-            Ok(prepared) => prepared,
-            Err(error) => return Some(Err(error_text(error))),
-        };
-        self.scenario = prepared.scenario;
-        Some(self.running(&[]))
+        if let Ok(now) = Watched::new(&self.invocation, self.view) {
+            watched.add(now);
+        }
+        Some(self.reload().map_err(error_text).and_then(|()| self.running(&[])))
     }
 }
 
@@ -156,24 +161,6 @@ fn error_text(error: CliError) -> String {
         CliError::Mistake(diagnostic) => diagnostic.to_string(),
         CliError::Message(_, text) => text,
     }
-}
-
-/// Returns the file to watch and its modification time.
-pub fn watched(invocation: &Invocation, view: &View) -> Result<(PathBuf, Option<SystemTime>), CliError> {
-    let path = PathBuf::from(&view.which.scenario);
-    if !path.is_file() {
-        let name = &view.which.scenario;
-        return Err(CliError::usage(format!(
-            "--watch works only with files; {name} is not a file\nto write a scenario file, see:  {}",
-            invocation.printer.command(&["help", "scenario"])
-        )));
-    }
-    let written = written(&path);
-    Ok((path, written))
-}
-
-fn written(path: &Path) -> Option<SystemTime> {
-    std::fs::metadata(path).and_then(|about| about.modified()).ok()
 }
 
 #[cfg(test)]
@@ -195,7 +182,14 @@ mod tests {
         let temporary = PrivateFolder::with_files(&[]).unwrap();
         let folder = temporary.path();
         let (scenario, kept) = (prepared.scenario.clone(), Ok(folder.to_owned()));
-        let branches = BranchRunner { invocation, scenario, view: &view, no_ask: true, folder: kept, watched: None };
+        let branches = BranchRunner {
+            invocation: invocation.clone(),
+            scenario,
+            view: &view,
+            no_ask: true,
+            folder: kept,
+            watched: None,
+        };
         does(&branches, folder)
     }
 

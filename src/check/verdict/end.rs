@@ -1,0 +1,98 @@
+//! Claims about the end of a run, `Eventually(that: .., after: End)`, and the step that decides a missed `Eventually`.
+
+use super::states::tell_state;
+use super::{Finding, Miss, miss};
+use crate::claim::{Claim, State};
+use crate::history::OperationHistory;
+use crate::judge::Judge;
+use pessimist_node::{EventId, SimTime};
+use pessimist_trace::count_of;
+
+/// The remark about a condition of `Eventually` that no run can miss.
+pub const TRUE_FROM_START: &str =
+    "it is true from the start, so it checks nothing. For the end of the run, add `after: End`";
+
+impl Judge {
+    pub(super) fn find_at_end(&self, that: &State, end: SimTime) -> Finding {
+        let last = self.history.now();
+        let what = tell_state(that);
+        let is_true = match that {
+            State::Done(label) => return self.find_ended(label, end),
+            State::Ok(label) => return self.find_endings(label, "ok", end),
+            State::Applied(label) => {
+                self.history.labelled(label).any(|it| it.applied.or(self.first_stored(it)).is_some())
+            }
+            _ => self.first(that, last, end).is_some(),
+        };
+        if is_true {
+            return Finding::held(format!("{what} at the end"), Some(last.event));
+        }
+
+        self.without_evidence(that, &what).unwrap_or_else(|| {
+            let values = if let State::Meets(condition) = that { self.last_values(condition, end) } else { None };
+            let text = format!("{what} is false at the end{}", values.map_or(String::new(), |it| format!(": {it}")));
+            let since = self.turning_point(that).unwrap_or(EventId(0));
+            Finding::missed(Miss::NotReached(since), text, Some(since))
+        })
+    }
+
+    /// Checks that each call of a label has returned, or that its client has given up or crashed.
+    fn find_ended(&self, label: &str, end: SimTime) -> Finding {
+        let calls = self.due_operations(label, end);
+        if calls.is_empty() {
+            return Finding::never(label);
+        }
+
+        let waits = |call: &&&OperationHistory| {
+            let last_boot = self.history.uptimes(call.client).last().filter(|(_, runs)| *runs);
+            call.ended.is_none() && last_boot.is_some_and(|(boot, _)| *boot < call.invoked)
+        };
+        match calls.iter().find(waits) {
+            None => {
+                Finding::held(format!("{label}: none of {} waits at the end", count_of(calls.len(), "call")), None)
+            }
+            Some(call) => {
+                let (client, event) = (self.cluster.name(call.client), call.invoked.event);
+                let text = format!("{label}: the call of {client} at {event} does not end");
+                Finding::missed(Miss::NotReached(event), text, Some(event))
+            }
+        }
+    }
+
+    /// Returns the event at which a state ends for the last time. For a condition that was never true, it is the last change of its values.
+    fn turning_point(&self, state: &State) -> Option<EventId> {
+        let steps = match state {
+            State::HasLeader => return self.history.leaderships().filter_map(|it| it.until).max().map(|it| it.event),
+            State::Meets(condition) => self.meeting_steps(condition)?,
+            State::Converged => self.equal_steps()?,
+            _ => return None,
+        };
+        let (moment, _) = match steps.iter().rposition(|(_, holds)| *holds) {
+            Some(last_true) => steps.get(last_true + 1)?,
+            None => steps.last()?,
+        };
+        (moment.time > SimTime::ZERO).then_some(moment.event)
+    }
+
+    pub(super) fn is_true_from_start(&self, condition: &str) -> bool {
+        self.meeting_steps(condition)
+            .is_some_and(|steps| steps.iter().any(|(at, holds)| *holds && at.time == SimTime::ZERO))
+    }
+}
+
+/// Returns the event at which a condition of `Always` becomes false, or after which a state of `Eventually` stays false.
+pub fn deciding_event(judge: &Judge, claim: &Claim, end: SimTime) -> Option<EventId> {
+    match claim {
+        Claim::Always(_) | Claim::Eventually { .. } => match (claim, miss(judge, claim, end)?) {
+            (_, Miss::False(event)) => Some(event),
+            (Claim::Eventually { that, .. }, Miss::NotReached(_)) => judge.turning_point(that),
+            _ => None,
+        },
+        _ => None,
+    }
+}
+
+/// Returns whether a claim waits for a condition that is true before anything has happened.
+pub fn is_true_from_start(judge: &Judge, claim: &Claim) -> bool {
+    matches!(claim, Claim::Eventually { that: State::Meets(text), after: None, .. } if judge.is_true_from_start(text))
+}

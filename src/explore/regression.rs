@@ -1,0 +1,112 @@
+//! Turns a find into a regression test: a scenario that fails with the bug, and passes after a fix.
+//!
+//! A find expects its failure, and ends with it. A test expects what the user wants, and has a calm end, because a corrected protocol may
+//! need more time or other messages. With `regression: true`, steps and faults that cannot happen any more are no error.
+
+use crate::hunt::with_calm_end;
+use crate::{Purpose, RunFailure};
+use pessimist_check::{Claim, Judge, has_failed_function, run_details, skipped_faults};
+use pessimist_kernel::Action;
+use pessimist_kernel::search::Network;
+use pessimist_node::quoted;
+use pessimist_scenario::syntax::{Kind, Node, parse};
+use pessimist_scenario::tree::{entries, entries_mut, label, remove, set, set_within, text, value};
+use pessimist_scenario::{Failure, Registry, Scenario, fault_entries, is_regression_test};
+
+/// Returns the text of a test for the run in `found`, which misses the expectation `wish`. Without one, its protocol's code fails.
+/// Returns `None` if the run does not fail with a calm end.
+pub fn regression_test(registry: &Registry, original: &Scenario, found: &str, wish: Option<&str>) -> Option<String> {
+    let mut tree = parse(found).ok()?;
+    set(&mut tree, "title", &quoted(&original.title));
+    set(&mut tree, "expect", &format!("[{}]", wish.unwrap_or_default()));
+    remove(&mut tree, "hunt");
+    if original.exploration.bounds.network == Network::Ordered {
+        set_within(&mut tree, "network", "order", "Fifo");
+    }
+
+    let scenario = Scenario::parse(&original.name, &tree.pretty(), None).ok()?;
+    // Any other find already has all the time that its claim allows.
+    let ends_at_failure = scenario.expect.iter().all(|it| matches!(it.claim, Claim::Holds(_) | Claim::Always(_)));
+    if scenario.plan.schedule.is_none() && ends_at_failure {
+        tree = with_calm_end(&scenario);
+    }
+    set(&mut tree, "regression", "true");
+
+    // A label is the key of its entry's random draws, so it can change the run.
+    let texts = [with_labels(tree.clone(), &original.tree), tree].map(|tree| tree.pretty());
+    texts.into_iter().find(|text| fails(registry, text))
+}
+
+fn fails(registry: &Registry, text: &str) -> bool {
+    let Ok(scenario) = Scenario::parse("the test", text, None) else { return false };
+    match registry.prepare(&scenario).map(|runner| runner.judge(scenario.plan.seed)) {
+        Ok(Ok(run)) if scenario.expect.iter().any(|it| has_failed_function(&run.judge, &it.claim)) => false,
+        Ok(Ok(run)) => {
+            matches!(Purpose::Run.failure(&scenario, &run), Some(RunFailure::Broken(_) | RunFailure::Missed(_)))
+        }
+        result => matches!(result, Ok(Err(Failure::Panicked(_)))),
+    }
+}
+
+/// Gives each label that hunting and shrinking have removed to the first entry that stems from its own.
+fn with_labels(mut tree: Node, original: &Node) -> Node {
+    for (list, action) in [("faults", "do"), ("workload", "op")] {
+        for index in 0..entries(&tree, list).len() {
+            let entry = &entries(&tree, list)[index];
+            let name = origin_of(entry, entries(original, list), action).and_then(label);
+            let is_free = label(entry).is_none()
+                && entries(&tree, list).iter().all(|other| name.is_none() || label(other) != name);
+            if let Some(name) = name.filter(|_| is_free) {
+                set(&mut entries_mut(&mut tree, list)[index], "label", &quoted(name));
+            }
+        }
+    }
+    tree
+}
+
+/// Returns the only original entry with the same client and the same kind of action, or else with the very same action.
+fn origin_of<'a>(entry: &Node, originals: &'a [Node], action: &str) -> Option<&'a Node> {
+    let written = |entry: &Node| value(entry, action).map(Node::canonical);
+    let kind = |entry: &Node| match &value(entry, action)?.kind {
+        Kind::Word(word, _) => Some(word.clone()),
+        _ => None,
+    };
+    let has_client = |other: &Node| {
+        value(other, "by").and_then(text).is_none_or(|it| Some(it) == value(entry, "by").and_then(text))
+    };
+
+    let mut alike: Vec<&Node> =
+        originals.iter().filter(|other| kind(other) == kind(entry) && has_client(other)).collect();
+    if alike.len() > 1 {
+        alike.retain(|other| written(other) == written(entry));
+    }
+    alike.pop().filter(|_| alike.is_empty())
+}
+
+/// Says how much of a regression test no longer happens. More than half is too much, by our choice.
+pub fn regression_note(scenario: &Scenario, judge: &Judge) -> Option<String> {
+    if !is_regression_test(scenario) {
+        return None;
+    }
+
+    let (skipped, all, what) = match &scenario.plan.schedule {
+        Some(schedule) => (run_details(judge).skipped_steps, schedule.steps.len(), "steps"),
+        None => {
+            let faults = scenario.plan.rules[..fault_entries(scenario).len()].iter();
+            (
+                skipped_faults(judge).len(),
+                faults.filter(|rule| !matches!(rule.action, Action::Mark)).count(),
+                "faults",
+            )
+        }
+    };
+
+    let count = format!("{skipped} of its {all} {what} cannot happen any more");
+    match 2 * skipped > all {
+        true => Some(format!(
+            "too little of this test still happens to test anything: {count}. Hunt again, and remove it"
+        )),
+        false => (skipped > 0)
+            .then(|| format!("this test has skipped a part: {count}. Only a new hunt tries what has replaced them")),
+    }
+}

@@ -1,0 +1,98 @@
+//! The conditions that a program states as functions. A call is a question like that for a step, so it is remembered and batched too.
+
+use crate::answer::Answer;
+use crate::data::{Data, Read};
+use crate::json;
+use crate::node::{Context, ProgramNode};
+use crate::question::{Input, Question};
+use crate::record::{Names, Record};
+use crate::settings::Config;
+use pessimist_node::{Cluster, ConditionFunction, Effect, Fact, FunctionResult, GlobalState, NodeId};
+use serde_json::Value as Json;
+use std::sync::Arc;
+
+const ONLY_LOOKS: &str =
+    "a condition only looks at states: it cannot send, write, set a timer, choose, or read a clock";
+
+pub struct DeclaredCondition {
+    name: &'static str,
+    reads_messages: bool,
+    words: Arc<[String]>,
+}
+
+/// The name of a function, and its arguments.
+#[derive(Clone, Hash)]
+pub struct Call {
+    pub name: &'static str,
+    /// The running nodes, without built-in clients.
+    pub states: Vec<(NodeId, Record)>,
+    /// Each message after its sender and its receiver.
+    pub in_flight: Vec<(NodeId, NodeId, Record)>,
+}
+
+impl DeclaredCondition {
+    pub fn read(declared: &Json, names: &Names) -> Read<Self> {
+        let words = declared.get("words").map_or(Ok(&[][..]), json::items)?;
+        Ok(DeclaredCondition {
+            name: names.get(json::text(&declared["name"])?)?.as_str(),
+            reads_messages: declared["messages"] != false,
+            words: words.iter().filter_map(Json::as_str).map(str::to_owned).collect(),
+        })
+    }
+
+    pub fn function(&self, config: &Config) -> ConditionFunction<ProgramNode> {
+        let (name, config) = (self.name, config.clone());
+        let mut function = ConditionFunction::from_function(name, move |state| ask(name, &config, state));
+        function.reads_messages = self.reads_messages;
+        function.words = self.words.clone();
+        function
+    }
+}
+
+fn ask(name: &'static str, config: &Config, state: &GlobalState<'_, ProgramNode>) -> FunctionResult {
+    let cluster = state.cluster;
+    let record = |node: NodeId| Some((node, state.nodes.get(cluster.name(node))?.record()?.clone()));
+    let call = Call {
+        name,
+        states: cluster.ids().filter_map(record).collect(),
+        in_flight: state.in_flight.iter().map(|it| (it.from, it.to, it.message.clone())).collect(),
+    };
+
+    let context = match state.nodes.values().next() {
+        Some(node) => node.context(),
+        None => &Arc::new(Context::new(config, cluster)),
+    };
+    let question = Question {
+        context,
+        cluster,
+        me: config.protocol().servers(cluster)[0],
+        state: None,
+        input: Input::Condition(&call),
+        chosen: Vec::new(),
+        clock: None,
+        lane: 0,
+    };
+    result_in(&config.program.0.answer(&question), cluster)
+}
+
+fn result_in(answer: &Answer, cluster: &Cluster) -> FunctionResult {
+    let is_note = |effect: &Effect<ProgramNode>| matches!(effect, Effect::Observe(Fact::Note(_)));
+    let result = match answer {
+        Answer::Failed(fault) => return FunctionResult::Failed(fault.text.clone()),
+        Answer::Done(step) if step.effects.iter().all(is_note) => &step.state,
+        _ => return FunctionResult::Failed(ONLY_LOOKS.to_owned()),
+    };
+
+    match (result.field("holds"), result.field("words").map(|words| words.with_names(cluster))) {
+        (Some(Data::Bool(true)), _) => FunctionResult::True,
+        (Some(Data::Bool(false)), Some(Data::Text(words))) => FunctionResult::False(words.to_string()),
+        (Some(Data::Bool(false)), _) => FunctionResult::False(String::new()),
+        _ => FunctionResult::Failed(r#"expected an answer such as {"state":{"holds":true}}"#.to_owned()),
+    }
+}
+
+/// Returns whether two answers make a condition false. Their words may differ: a loop over a set can meet any offender first.
+pub fn are_both_false(question: &Question<'_>, answers: [&Answer; 2]) -> bool {
+    matches!(question.input, Input::Condition(_))
+        && answers.iter().all(|answer| matches!(result_in(answer, question.cluster), FunctionResult::False(_)))
+}
