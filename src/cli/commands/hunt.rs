@@ -200,14 +200,13 @@ fn shrink(registry: &Registry, find: &Find) -> Option<Shrunk> {
     Some(shrunk.ok()?.0)
 }
 
-/// Describes a find with the events and values of its shrunk run.
+/// Describes a find with the events and values of its shrunk run. A violation has the rest in its report.
 fn headline(find: &Find, shrunk: &RecordedRun) -> String {
     let described = match find.goal {
         None => shrunk.session.panic().map(|panic| describe_failure(&panic.text)),
-        Some(Goal::Broken(property)) => shrunk
-            .judge
-            .violation(property)
-            .map(|it| format!("BROKEN {} at {}: {}", it.name(), it.event, it.headline)),
+        Some(Goal::Broken(property)) => {
+            shrunk.judge.violation(property).map(|it| format!("BROKEN {property} at {}", it.event))
+        }
         Some(Goal::Missed(index)) => {
             let claim = &find.scenario.expect[index].claim;
             let head = match claim {
@@ -310,10 +309,7 @@ impl HuntReport<'_> {
         let mut lines = hung("FOUND  ", told.next().unwrap_or_default());
         lines.extend(told.map(str::to_owned));
 
-        let mut reason = prepared.first_violation(&opened, false);
-        // The line FOUND has the headline of a violation's report.
-        reason.drain(..reason.iter().position(|line| line.starts_with("  property")).unwrap_or(0));
-
+        let reason = prepared.first_violation(&opened, false);
         // The chart of a condition has its values. For other states, only the last steps show what is missing.
         let is_condition = matches!(find.goal, Some(Goal::Missed(index)) if condition_of(&find.scenario.expect[index].claim).is_some());
         let stall = if is_condition && !reason.is_empty() { Vec::new() } else { prepared.stall(&opened) };

@@ -120,9 +120,10 @@ fn a_run_continues_until_a_condition_holds() {
     let here = model.cursor;
     assert_eq!(until(&mut model, "n1.term > 99"), "n1.term > 99 does not hold at any later event");
     assert_eq!(model.cursor, here);
+    assert!(until(&mut model, "leader").contains("expected a comparison, or the name of a function"));
     for (text, wrong) in [
         ("n9.role = leader", "no node is called \"n9\"; nearest: n5"),
-        ("leader", "no key or measure is called \"leader\""),
+        ("leader = n1", "no key or measure is called \"leader\""),
         ("n1.term >", "expected a name or a value, found the end"),
     ] {
         let refusal = Until::parse(text, model.trace(), EventId(0)).unwrap_err();

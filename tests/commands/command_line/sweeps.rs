@@ -213,7 +213,7 @@ fn the_result_of_a_hunt_can_be_run() {
     assert_eq!((code, text.contains("NEXT  pessimist run found.ron")), (Some(1), true), "{text}");
     let (code, story) = exit_and_stdout(&execute_in(&folder, "run found.ron"));
     assert_eq!(code, Some(0), "{story}");
-    let what = text.lines().find_map(|line| line.strip_prefix("FOUND  ")).expect("the shrunk run is explained");
+    let what = text.lines().find(|line| line.starts_with("BROKEN  ")).expect("the shrunk run is explained");
     // A story wraps long lines, so compare the words only.
     let plain = |text: &str| text.split_whitespace().collect::<Vec<_>>().join(" ");
     assert!(plain(&story).contains(&plain(what)), "{what}: {story}");

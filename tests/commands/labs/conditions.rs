@@ -55,7 +55,7 @@ fn a_function_only_looks() {
         ("nodes['ann'].balance = 99; assert total < 30", 0, "held"),
         ("return all(node.me == name not in node.others for name, node in nodes.items())", 0, "held"),
         ("assert total < 21", 1, "assert total < 21"),
-        ("nodes['ann'].send('ben', 'Coin', amount=1)", 1, "a condition only looks"),
+        ("nodes['ann'].send('ben', 'Coin', amount=1); return True", 1, "a condition only looks"),
         ("return nodes['ann'].now() > 0", 1, "a condition only looks"),
         ("total == 20", 1, "expected a truth value"),
         ("if total == 21: return True", 1, "expected a truth value"),
