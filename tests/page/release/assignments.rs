@@ -117,7 +117,14 @@ fn the_tests_in_the_page_fail_and_pass_as_in_the_terminal() {
             first("failed").or(first("mispredicted")).map_or("", |result| result["finding"].as_str().unwrap());
         let summary = summary.as_str().unwrap();
         println!("{assignment}: {:?} tests pass", passed(summary));
-        if passed(summary) != passed(printed)
+
+        // After a mistake, the terminal leaves out the long tests. The page finishes them, so more can pass there.
+        let ([in_page, of_page], [in_terminal, of_terminal]) = (passed(summary), passed(printed));
+        let is_unfinished = Vec::from_iter(printed.split_whitespace()).join(" ").contains("Not finished:");
+        let counts_agree =
+            if is_unfinished { (in_terminal..of_page).contains(&in_page) } else { in_page == in_terminal };
+        if !counts_agree
+            || of_page != of_terminal
             || !printed.contains(finding.trim_end())
             || first("failed").is_some() != (index % 2 == 1)
         {
