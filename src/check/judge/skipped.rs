@@ -65,7 +65,7 @@ pub fn set_skipped_faults(judge: &mut Judge, skipped: Vec<(usize, Skip)>) {
     judge.skipped = skipped;
 }
 
-/// What else the simulator knows at the end of a run, and its events do not show.
+/// Details of a run that its events do not show. The simulator reports them at the end.
 #[derive(Clone, Debug, Default)]
 #[non_exhaustive]
 pub struct RunDetails {

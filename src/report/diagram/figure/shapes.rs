@@ -3,7 +3,7 @@
 use crate::diagram::Colour;
 use pessimist_trace::{cut, escape_xml, width, wrap};
 
-/// The size of the smallest type, and the height of its lines. All lengths are in pixels.
+/// The size of the smallest font, and the height of its lines. All lengths are in pixels.
 pub const TYPE: f64 = 18.0;
 pub const LINE: f64 = 21.0;
 
@@ -78,7 +78,7 @@ impl Area {
     }
 }
 
-/// Estimates the width of a text in the smallest type. For Helvetica and Arial, the estimate is a little too large.
+/// Estimates the width of a text in the smallest font. For Helvetica and Arial, the estimate is a little too large.
 pub fn text_width(text: &str) -> f64 {
     let share = |letter: char| match letter {
         'i' | 'j' | 'l' | '\'' => 0.23,
