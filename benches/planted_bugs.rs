@@ -9,20 +9,15 @@
 //! - `--swarm 50`: each seed uses a kind of fault with a probability of 50 % (Groce and others, "Swarm testing", ISSTA 2012).
 //! - `--lasting 200`: no fault lasts longer than 200 ms.
 
+mod planted;
+
 use pessimist::explore::broken_expectation;
 use pessimist::kernel::{Action, Law, Plan, Trigger};
 use pessimist::node::{SimSpan, SimTime};
-use pessimist::scenario::syntax::parse;
 use pessimist::scenario::{Registry, Runner, Scenario};
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
 use rayon::prelude::*;
-use std::path::Path;
-
-const BUGS: &str = include_str!("planted/bugs.tsv");
-
-/// A bug's name, and the protocol with the bug. Without a protocol, the scenario has a variant of that name.
-struct Bug(&'static str, &'static str);
 
 /// The default number of seeds of a sweep.
 const SEEDS: u64 = 2_000;
@@ -109,17 +104,13 @@ fn main() {
     let mut logarithms = Vec::new();
     let changes = Changes { swarm: number("--swarm"), lasting: number("--lasting") };
     println!("{:<78} {:>8} {:>8} {:>12}", "scenario and bug", "runs", "failed", "runs to one");
-    let rows: Vec<Vec<&str>> =
-        BUGS.lines().filter(|line| !line.starts_with('#')).map(|line| line.split('\t').collect()).collect();
-    for rows in rows.chunk_by(|one, next| one[0] == next[0]) {
-        let file = rows[0][0];
-        let bugs: Vec<Bug> = rows.iter().map(|row| Bug(row[1], row.get(2).unwrap_or(&""))).collect();
+    for (file, bugs) in planted::by_scenario() {
         for bug in [None].into_iter().chain(bugs.iter().map(Some)) {
-            let name = format!("{file} {}", bug.map_or("(correct)", |bug| bug.0));
+            let name = format!("{file} {}", bug.map_or("(correct)", |bug| bug.name));
             if !names.is_empty() && !names.iter().any(|part| name.contains(part.as_str())) {
                 continue;
             }
-            let search = swept(&read(file, bug), number("--seeds").unwrap_or(SEEDS), changes);
+            let search = swept(&planted::read(file, bug), number("--seeds").unwrap_or(SEEDS), changes);
             println!("{name:<78} {:>8} {:>8} {:>12.1}", search.runs, search.found, search.runs_to_a_failure());
             if bug.is_some() {
                 logarithms.push(search.runs_to_a_failure().ln());
@@ -132,20 +123,6 @@ fn main() {
     assert!(!logarithms.is_empty(), "no scenario or bug has one of these names: {names:?}");
     let mean = (logarithms.iter().sum::<f64>() / logarithms.len() as f64).exp();
     println!("geometric mean of {} bugs: {mean:.1} runs to a failure", logarithms.len());
-}
-
-/// Reads a scenario with a bug.
-fn read(file: &str, bug: Option<&Bug>) -> Scenario {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join(file);
-    let text = std::fs::read_to_string(path).unwrap_or_else(|error| panic!("{file}: {error}"));
-    let variant = bug.filter(|bug| bug.1.is_empty()).map(|bug| bug.0);
-    let scenario = Scenario::parse(file, &text, variant).unwrap_or_else(|mistake| panic!("{mistake}"));
-    let Some(Bug(_, protocol)) = bug.filter(|bug| !bug.1.is_empty()) else { return scenario };
-    let mut tree = scenario.tree;
-    for field in tree.fields_mut().into_iter().flatten().filter(|field| field.name == "protocol") {
-        field.value = parse(protocol).unwrap_or_else(|mistake| panic!("{protocol}: {mistake:?}"));
-    }
-    Scenario::parse(file, &tree.pretty(), None).unwrap_or_else(|mistake| panic!("{mistake}"))
 }
 
 fn prepare(scenario: &Scenario) -> Box<dyn Runner> {

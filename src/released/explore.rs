@@ -37,7 +37,10 @@ pub mod diff {
 }
 
 pub mod hunt {
-    pub use pessimist_explore::hunt::{Draws, GENERATION, Hunt, Hunted, Plan, Prey, hunt};
+    pub use pessimist_explore::hunt::{Counterexample, Draws, GENERATION, Hunt, Hunted, Plan, hunt};
+
+    #[deprecated(note = "renamed to `Counterexample`")]
+    pub type Prey = Counterexample;
 }
 
 pub mod shrink {

@@ -222,7 +222,7 @@ fn headline(find: &Find, shrunk: &RecordedRun) -> String {
             Some(format!("{head}: {}", shrunk.judge.verdict(claim, shrunk.session.end()).text))
         }
     };
-    described.unwrap_or_else(|| find.prey.what.clone())
+    described.unwrap_or_else(|| find.counterexample.what.clone())
 }
 
 struct HuntReport<'a> {
@@ -348,17 +348,19 @@ impl HuntReport<'_> {
     /// Returns the found run as a scenario that expects this violation.
     fn as_scenario(&self, find: &Find) -> String {
         let expect = find.goal.map_or_else(String::new, |goal| expected_failure(&find.scenario, goal));
-        let text =
-            self.shrunk.as_ref().map_or_else(|| find.prey.plan.text(self.scenario, &expect), |it| it.text.clone());
+        let text = self
+            .shrunk
+            .as_ref()
+            .map_or_else(|| find.counterexample.plan.text(self.scenario, &expect), |it| it.text.clone());
         format!("// Found by {}\n{text}", self.command(self.hunt.seed, &[]))
     }
 
     fn json(&self) -> serde_json::Value {
         let Hunted { runs, events, pool, features, last_new, .. } = *self.hunted;
         let found = self.details.find.as_ref().map(|find| {
-            let prey = &find.prey;
-            let faults: Vec<String> = prey.plan.faults.iter().map(|fault| fault.written()).collect();
-            json!({"promise": prey.promise.map(|property| property.name()), "what": prey.what, "seed": prey.plan.seed,
+            let counterexample = &find.counterexample;
+            let faults: Vec<String> = counterexample.plan.faults.iter().map(|fault| fault.written()).collect();
+            json!({"promise": counterexample.promise.map(|property| property.name()), "what": counterexample.what, "seed": counterexample.plan.seed,
                 "faults": faults, "scenario": self.as_scenario(find)})
         });
         let mut object = json!({

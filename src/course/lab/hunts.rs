@@ -36,7 +36,7 @@ impl Lab {
         match (details.find, details.unjudged.first()) {
             (Some(find), _) => {
                 self.explain_find(file, &find)?;
-                Err(failure(find.prey.what).into())
+                Err(failure(find.counterexample.what).into())
             }
             (None, Some(index)) if self.most_seeds == u64::MAX => {
                 Err(failure(format!("no run gave {} anything to judge", scenario.expect[*index].text)).into())
@@ -53,7 +53,7 @@ impl Lab {
         let judged = self.prepare(&found)?.judge(seed);
         if self.is_exam {
             // The time limit may end this process before the explanation is complete.
-            (self.last_words)(&Finding { headline: find.prey.what.clone(), ..Finding::default() });
+            (self.last_words)(&Finding { headline: find.counterexample.what.clone(), ..Finding::default() });
             return self.to_save(&saved_as(file), &self.smaller(&found, &judged).unwrap_or(found));
         }
         if self.effort == 0 {

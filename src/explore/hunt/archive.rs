@@ -1,5 +1,5 @@
 //! The states from which walks begin: one for each [shape](super::shapes). The idea is that of Go-Explore (Ecoffet and others, "First
-//! return, then explore", 2021). All numbers are our choice; `benches/processes/hunts.py` shows the effect of a change.
+//! return, then explore", 2021). All numbers are our choice; `benches/hunts.rs` shows the effect of a change.
 
 use super::Draws;
 use super::position::Position;
@@ -12,9 +12,6 @@ use std::sync::Arc;
 /// The estimated memory of its states, and the number of walks, after which an archive gives way to one with other views.
 const MOST_BYTES: u64 = 300 << 20;
 const MOST_WALKS: u64 = 8000;
-
-/// How much rarer a state must be to be chosen, if it comes after the scenario's [busy time](super::workload::busy_until).
-const IDLE_FACTOR: u64 = 16;
 
 /// Maximum number of kinds of steps that count for their average, because most others hardly occur.
 const KINDS: usize = 20;
@@ -109,12 +106,12 @@ impl Archive {
     }
 
     /// Returns the state with the rarest and least used of 8 to 256 random shapes. In a view with few shapes, a rare one means more.
-    pub fn choose(&mut self, busy_until: SimTime, draws: &mut Draws) -> Option<Arc<Position>> {
+    pub fn choose(&mut self, busy_until: SimTime, late_factor: u64, draws: &mut Draws) -> Option<Arc<Position>> {
         let views = &self.known[if draws.random() { STEP_VIEWS } else { STATE_VIEWS }];
         let dullness = |shape: &&usize| {
             let Cell { arrivals, uses, time, .. } = self.cells[**shape];
             let in_view = self.known[**shape / SHAPES_OF_VIEW].len() as u64;
-            let factor = if time > busy_until { IDLE_FACTOR } else { 1 };
+            let factor = if time > busy_until { late_factor } else { 1 };
             u64::from(arrivals + 1) * u64::from(uses + 1) * in_view * factor
         };
         let count = 8 << draws.random_range(0..6);

@@ -7,7 +7,7 @@
 use super::model::Model;
 use super::position::Position;
 use super::workload::Entries;
-use super::{Draws, tapered};
+use super::{Draws, Tuning, tapered};
 use crate::failure::Purpose;
 use pessimist_check::{Claim, Ruling, is_end};
 use pessimist_node::SortedMap;
@@ -33,6 +33,7 @@ pub struct CalmEnds<'a> {
     /// The events that each account has paid for.
     spent: SortedMap<Account, u64>,
     can_end_workload: bool,
+    tuning: Tuning,
 }
 
 /// The reason for a rest. Each has its own share of the events.
@@ -53,8 +54,8 @@ pub struct Rest {
 }
 
 impl<'a> CalmEnds<'a> {
-    pub fn new(claims: Vec<&'a Claim>, can_end_workload: bool) -> Self {
-        CalmEnds { spent: SortedMap::new(), claims, can_end_workload }
+    pub fn new(claims: Vec<&'a Claim>, can_end_workload: bool, tuning: Tuning) -> Self {
+        CalmEnds { spent: SortedMap::new(), claims, can_end_workload, tuning }
     }
 
     pub fn are_needed(&self) -> bool {
@@ -77,6 +78,11 @@ impl<'a> CalmEnds<'a> {
 
     /// Returns an account that can pay for the end of a walk. A claim that few walks miss gets all of them examined.
     pub fn account_for(&self, missed: &[Account], events_of_walks: u64) -> Option<Account> {
+        if !self.tuning.has_accounts {
+            let can_pay = self.are_needed() && self.spent.values().sum::<u64>() <= events_of_walks * SHARE / 100;
+            return can_pay.then(|| missed.first().copied().unwrap_or(Account::Unsuspected));
+        }
+
         let share = |account: &Account| {
             let events = if *account == Account::Unsuspected { tapered(events_of_walks) } else { events_of_walks };
             events * SHARE / 100 / (self.claims.len() as u64 + 1)
@@ -94,7 +100,7 @@ impl<'a> CalmEnds<'a> {
     }
 
     pub fn first_rest(&mut self, mut position: Position, account: Account, model: &Model, draws: &mut Draws) -> Rest {
-        if self.can_end_workload && draws.random_ratio(4, 5) {
+        if self.can_end_workload && draws.random_ratio(self.tuning.idle_rests_percent, 100) {
             position.end_workload(Entries::All);
         }
         if draws.random() {

@@ -4,7 +4,7 @@ use super::generation::Walked;
 use super::model::{ANY, Model, link};
 use super::plan::{Decision, Plan, Planned};
 use super::workload::{awaits_condition, is_open_ended};
-use super::{Draws, Prey};
+use super::{Counterexample, Draws};
 use crate::failure::{Purpose, is_endless};
 use crate::shrink::{Goal, Keep, counted_events};
 use pessimist_check::Ruling;
@@ -20,7 +20,7 @@ const SAMPLES: usize = 10_000;
 /// A scenario whose run fails.
 #[derive(Debug)]
 pub struct Find {
-    pub prey: Prey,
+    pub counterexample: Counterexample,
     pub scenario: Scenario,
     /// `None` if the protocol's code fails.
     pub goal: Option<Goal>,
@@ -95,7 +95,13 @@ impl Confirmation<'_> {
         };
         let find = failure.map(|(goal, what)| {
             let promise = if let Some(Goal::Broken(property)) = goal { Some(property) } else { None };
-            Find { prey: Prey { plan, promise, what }, scenario, goal, keep: Keep::default(), late_note: None }
+            Find {
+                counterexample: Counterexample { plan, promise, what },
+                scenario,
+                goal,
+                keep: Keep::default(),
+                late_note: None,
+            }
         });
         (events.into(), find)
     }

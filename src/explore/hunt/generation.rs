@@ -1,12 +1,12 @@
 //! Runs a generation of walks. Those on one thread take turns, so that their questions reach a program together.
 
-use super::Draws;
 use super::archive::{Archive, Visits};
 use super::model::Model;
 use super::plan::SEEDS;
 use super::position::{Notes, Position};
 use super::walk::Walk;
 use super::workload::draw_end;
+use super::{Draws, Tuning};
 use crate::parallel::in_parallel;
 use pessimist_node::SimTime;
 use pessimist_scenario::{CheckedRun, Failure, PausedRun, Runner, caught, is_round_over, play_round};
@@ -26,9 +26,8 @@ const LONG_WALKS: u32 = 40;
 /// The length of a blind walk, as a multiple of that of a guided one: our choice.
 const BLIND_FACTOR: u32 = 6;
 
-/// The steps of a brief walk, which lets a run rest soon after a fault. One in `BRIEF_WALKS` walks is brief. Both are our choice.
+/// The steps of a brief walk, which lets a run rest soon after a fault. Our choice.
 const BRIEF_STEPS: Range<u32> = 2..20;
-const BRIEF_WALKS: u32 = 4;
 
 pub enum Start {
     /// A kept state or a new run, and the walk's random numbers.
@@ -42,6 +41,7 @@ pub struct Generation<'a> {
     pub runner: &'a dyn Runner,
     pub model: &'a Arc<Model>,
     pub archive: &'a Arc<Archive>,
+    pub tuning: Tuning,
     pub is_guided: bool,
     /// Whether a condition must hold in every state.
     pub has_invariants: bool,
@@ -91,15 +91,19 @@ impl Generation<'_> {
         };
         let steps = self.steps(kept.is_none(), &mut draws);
         let position = kept.as_ref().map_or_else(|| self.new_run(&mut draws), |kept| kept.fork());
-        let workload_end = if self.can_end_workload { draw_end(kept.is_none(), &mut draws) } else { None };
+        let workload_end = if self.can_end_workload && self.tuning.stops_writes {
+            draw_end(kept.is_none(), &mut draws)
+        } else {
+            None
+        };
 
-        let mut walk = Walk::new(position, steps, self.is_guided, draws);
+        let mut walk = Walk::new(position, steps, self.is_guided, self.tuning, draws);
         walk.workload_end = workload_end;
         walk
     }
 
     fn steps(&self, is_new_run: bool, draws: &mut Draws) -> u32 {
-        if self.can_rest && !is_new_run && draws.random_ratio(1, BRIEF_WALKS) {
+        if self.can_rest && !is_new_run && draws.random_ratio(self.tuning.brief_percent, 100) {
             return draws.random_range(BRIEF_STEPS);
         }
 

@@ -12,7 +12,7 @@ use super::generation::{Generation, Start, Walked};
 use super::model::Model;
 use super::plan::{Plan, Planned, SEEDS, is_checked, with_ending_calls};
 use super::workload::{busy_until, can_end_early};
-use super::{Draws, GENERATION, Hunt, HuntDetails, Hunted, tapered};
+use super::{Draws, GENERATION, Hunt, HuntDetails, Hunted, Tuning, tapered};
 use crate::failure::{Grounds, Purpose, is_endless, leader_note};
 use crate::first_failure::judge_in_turns;
 use crate::shrink::{Keep, counted_events};
@@ -27,17 +27,15 @@ use std::sync::{Arc, Mutex};
 /// The events of walks, as a multiple of those of the scenario's own runs: our choice.
 const WALKS_TO_SEEDS: u64 = 8;
 
-/// The [tapered] events of all walks, as a multiple of those of blind walks: our choice.
-const WALKS_TO_BLIND: u64 = 4;
-
 /// The number of walks of which one begins a new run: our choice.
 const NEW_RUNS: u32 = 8;
 
-/// Like [`hunt`](super::hunt), on the threads of the current pool. It also ends after about `most_events` events.
-pub fn hunt_with_details(
+/// Like [`hunt_with_details`](super::hunt_with_details), for a benchmark that switches mechanisms off.
+pub fn hunt_with_tuning(
     registry: &Registry,
     (scenario, runner): (&Scenario, &dyn Runner),
     hunt: Hunt,
+    tuning: Tuning,
     most_events: u64,
     ask: &(dyn Fn() -> bool + Sync),
 ) -> Result<(Hunted, HuntDetails), Trouble> {
@@ -59,12 +57,13 @@ pub fn hunt_with_details(
     let confirmation = Confirmation { registry, scenario, model: &model };
     let can_end_workload = can_end_early(&confirmation);
     let mut hunter = Hunter {
-        calm_ends: CalmEnds::new(at_end, can_end_workload),
+        calm_ends: CalmEnds::new(at_end, can_end_workload, tuning),
         can_end_workload,
         confirmation,
         bare: &bare,
         bare_runner: &*bare_runner,
         hunt,
+        tuning,
         ask,
         has_read_clock: false,
         draws: Draws::seed_from_u64(hunt.seed),
@@ -88,7 +87,7 @@ pub fn hunt_with_details(
     // To free the states takes a tenth of a short hunt, so the result does not wait for that. Without threads, this drops the closure.
     _ = std::thread::Builder::new().spawn(move || drop(archive));
 
-    hunted.found = details.find.as_ref().map(|find| find.prey.clone());
+    hunted.found = details.find.as_ref().map(|find| find.counterexample.clone());
     if hunted.found.is_none() {
         details.unjudged = grounds.lock().expect("no judge panics").unjudged().to_vec();
         details.unjudged.retain(|index| checked.contains(index));
@@ -99,6 +98,7 @@ pub fn hunt_with_details(
 struct Hunter<'a> {
     confirmation: Confirmation<'a>,
     hunt: Hunt,
+    tuning: Tuning,
     ask: &'a (dyn Fn() -> bool + Sync),
     /// The scenario without the faults that walks cause.
     bare: &'a Scenario,
@@ -183,7 +183,7 @@ impl Hunter<'_> {
 
     /// Runs a generation of walks, and learns from them.
     fn walk(&mut self) -> Result<(), Trouble> {
-        let is_blind_due = self.spent.blind_walks * WALKS_TO_BLIND < tapered(self.spent.walks);
+        let is_blind_due = self.spent.blind_walks * 100 < tapered(self.spent.walks) * self.tuning.blind_percent;
         let is_guided = self.hunt.guided && self.can_copy_runs() && !is_blind_due;
         let count = if is_guided { GENERATION } else { GENERATION / 8 };
         let starts: Vec<Start> = (0..count.min(self.runs_left())).map(|_| self.start(is_guided)).collect();
@@ -251,6 +251,7 @@ impl Hunter<'_> {
             runner: self.bare_runner,
             model: self.confirmation.model,
             archive: if is_guided { &self.archive } else { &self.blind_archive },
+            tuning: self.tuning,
             is_guided,
             has_invariants: self.bare.expect.iter().any(|it| matches!(it.claim, Claim::Always(_))),
             can_rest: self.calm_ends.are_needed() && self.can_copy_runs(),
@@ -267,7 +268,11 @@ impl Hunter<'_> {
     fn start(&mut self, is_guided: bool) -> Start {
         let is_new = !is_guided || self.draws.random_ratio(1, NEW_RUNS);
         let busy_until = busy_until(self.confirmation.scenario);
-        let kept = if is_new { None } else { exclusive(&mut self.archive).choose(busy_until, &mut self.draws) };
+        let kept = if is_new {
+            None
+        } else {
+            exclusive(&mut self.archive).choose(busy_until, self.tuning.late_factor, &mut self.draws)
+        };
         Start::Walk(kept, Box::new(Draws::from_rng(&mut self.draws)))
     }
 

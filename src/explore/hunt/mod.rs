@@ -4,11 +4,12 @@
 //! |---|---|
 //! | `model`, `words` | the faults that the scenario allows |
 //! | `position` | a run under way, and the moves that the model allows in it |
-//! | `walk`, `style`, `weather` | the choice of these moves |
+//! | `walk`, `style`, `filter` | the choice of these moves |
 //! | `shapes`, `history`, `archive` | the rare states, at which most walks begin |
 //! | `hunter`, `generation` | the shares of walks, of walks with a calm end, and of the scenario's own runs |
 //! | `calm_ends` | the claims that only the end of a run can break |
 //! | `workload` | the early end of the clients' operations |
+//! | `tuning` | the use of each mechanism that a hunt could do without |
 //! | `plan`, `find` | a walk as an ordinary scenario |
 //!
 //! The archive does not change while a generation of walks runs, and then learns from them in order. All limits count events and not
@@ -16,6 +17,7 @@
 
 mod archive;
 mod calm_ends;
+mod filter;
 mod find;
 mod generation;
 mod history;
@@ -25,8 +27,8 @@ mod plan;
 mod position;
 mod shapes;
 mod style;
+mod tuning;
 mod walk;
-mod weather;
 mod words;
 mod workload;
 
@@ -34,9 +36,10 @@ mod workload;
 mod tests;
 
 pub use find::Find;
-pub use hunter::hunt_with_details;
+pub use hunter::hunt_with_tuning;
 pub(crate) use plan::with_calm_end;
 pub use plan::{Draws, Plan, succeeding_calls};
+pub use tuning::Tuning;
 pub use words::describe_model;
 
 use crate::sweep::Trouble;
@@ -68,13 +71,13 @@ pub struct Hunted {
     /// The number of the run that reached the last new shape.
     pub last_new: u64,
     /// The plan that breaks a promise, if one was found.
-    pub found: Option<Prey>,
+    pub found: Option<Counterexample>,
     pub is_interrupted: bool,
 }
 
 /// A plan that breaks a promise.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Prey {
+pub struct Counterexample {
     pub plan: Plan,
     /// The broken promise; `None` if a condition was false, or if the protocol's own code panicked.
     pub promise: Option<Property>,
@@ -103,6 +106,17 @@ pub fn hunt(
     ask: &(dyn Fn() -> bool + Sync),
 ) -> Result<Hunted, Trouble> {
     Ok(pool.install(|| hunt_with_details(registry, (scenario, runner), hunt, u64::MAX, ask))?.0)
+}
+
+/// Like [`hunt`], on the threads of the current pool. It also ends after about `most_events` events.
+pub fn hunt_with_details(
+    registry: &Registry,
+    (scenario, runner): (&Scenario, &dyn Runner),
+    hunt: Hunt,
+    most_events: u64,
+    ask: &(dyn Fn() -> bool + Sync),
+) -> Result<(Hunted, HuntDetails), Trouble> {
+    hunt_with_tuning(registry, (scenario, runner), hunt, Tuning::STANDARD, most_events, ask)
 }
 
 /// Counts the first 200,000 events in full, and a quarter of the later ones (our choice).

@@ -1,9 +1,9 @@
 //! A run under way, with the decisions that have led to it. Its methods are the moves that the fault model allows.
 
+use super::filter::Filter;
 use super::history::History;
 use super::model::{ANY, Model, is_ordered};
 use super::plan::Decision;
-use super::weather::Weather;
 use super::workload::Entries;
 use pessimist_kernel::{Action, Fate, Law, MessageAction, NodeAction, NodeSelector, Rule, Trigger, UNNAMED};
 use pessimist_node::{CopyOnWrite, Log, NodeId, SimSpan, SimTime};
@@ -35,8 +35,8 @@ pub struct Notes {
     /// For each budget, the end of its last fault.
     ends: Vec<SimTime>,
     pub history: History,
-    /// The weather with which a walk has come here.
-    pub weather: Option<Weather>,
+    /// The filter with which a walk has come here.
+    pub filter: Option<Filter>,
     /// The old message that arrives in the next step.
     pub released: Option<Arrival>,
     /// The node that has acted last.
@@ -58,7 +58,7 @@ impl Position {
             has_all_kinds,
             stopped_entries: None,
             history: History::new(run.plan().cluster.len()),
-            weather: None,
+            filter: None,
             released: None,
         };
         Position { run, notes, events: 0 }

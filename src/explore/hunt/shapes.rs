@@ -4,6 +4,7 @@
 //!   all fields, almost every state would be new. Nobody says which fields matter, so each view has random ones.
 //! - A view of steps sees a node's last step or its last two, with the fields that they have changed: "an Accept has lowered the vote".
 
+use super::Tuning;
 use pessimist_scenario::{Outline, Part, mix};
 use std::ops::Range;
 use std::sync::Arc;
@@ -14,10 +15,6 @@ pub const STATE_VIEWS: Range<usize> = 16..VIEWS;
 
 /// Number of shapes that a view tells apart. Our choice: few views have more than a hundred.
 pub const SHAPES_OF_VIEW: usize = 256;
-
-/// A bit for each view that also compares a number with its own past (half of all), or with the node's previous field (a quarter).
-const WITH_PAST: u64 = 0x6666_6666_6666_6666;
-const WITH_PREVIOUS: u64 = 0x1111_1111_1111_1111;
 
 /// A node, as the views see it. The copies of a run share it until the node acts.
 #[derive(Clone, Default)]
@@ -44,7 +41,7 @@ struct Field {
 impl Seen {
     /// Takes a node's current outline. Returns a hash of which fields have grown, shrunk or changed; 0 if none has. `salt` decides which
     /// views have which fields.
-    pub fn update(&mut self, outline: &Outline, salt: u64) -> u64 {
+    pub fn update(&mut self, outline: &Outline, salt: u64, tuning: &Tuning) -> u64 {
         let hash = outline.iter().fold(0, |hash, (path, part)| match *part {
             Part::Number(number) => mix(hash ^ path, number as u64),
             Part::Word(word) => mix(mix(hash ^ path, 1), word),
@@ -81,7 +78,7 @@ impl Seen {
                 field.highest = field.highest.max(number);
             }
         }
-        compare_numbers(fields);
+        compare_numbers(fields, tuning);
         changes
     }
 
@@ -94,12 +91,12 @@ impl Seen {
 }
 
 /// Compares each number of a node with its past, and with the previous number in each view.
-fn compare_numbers(fields: &mut [Field]) {
+fn compare_numbers(fields: &mut [Field], tuning: &Tuning) {
     let mut previous = [None; VIEWS];
     for field in fields.iter_mut().filter(|field| field.is_present) {
         let Part::Number(number) = field.part else { continue };
-        field.comparisons = [if number < field.highest { field.views & WITH_PAST } else { 0 }, 0];
-        for view in each_view(field.views & WITH_PREVIOUS) {
+        field.comparisons = [if number < field.highest { field.views & tuning.views_with_past } else { 0 }, 0];
+        for view in each_view(field.views & tuning.views_with_previous) {
             let previous = previous[view].replace(number).unwrap_or(number);
             field.comparisons[0] |= u64::from(number > previous) << view;
             field.comparisons[1] |= u64::from(number < previous) << view;

@@ -31,6 +31,7 @@ fn walks(fields: &str) -> Vec<Trace> {
         runner: &*runner,
         model: &model,
         archive: &archive,
+        tuning: Tuning::STANDARD,
         is_guided: false,
         has_invariants: false,
         can_rest: true,

@@ -1,16 +1,16 @@
 //! A walk continues a run for some dozen steps. Mostly after a step of a rare kind, it makes a [move](super::style): it holds messages,
-//! causes a fault, or changes the [weather](super::weather). It also lets old messages arrive. All probabilities are our choice.
+//! causes a fault, or changes the [filter](super::filter). It also lets old messages arrive. All probabilities are our choice.
 //!
 //! Time passes as in any run, and no timer fires early. So clocks and leases work, and each walk is the run of some scenario.
 
-use super::Draws;
 use super::archive::{Archive, Visits};
+use super::filter::Filter;
 use super::model::{FaultKind, Model, is_ordered, servers};
 use super::position::Position;
 use super::shapes::is_of_step;
 use super::style::{Move, Style, draw_index};
-use super::weather::Weather;
 use super::workload::Entries;
+use super::{Draws, Tuning};
 use pessimist_node::{NodeId, SimSpan, SimTime, SortedMap};
 use pessimist_scenario::{Arrival, Stepped, mix};
 use rand::RngExt;
@@ -42,8 +42,9 @@ pub struct Walk {
     /// The number of its last steps that are calm, so that hidden damage shows.
     calm_steps: u32,
     draws: Draws,
+    tuning: Tuning,
     style: Style,
-    weather: Weather,
+    filter: Filter,
     move_due: Option<Move>,
     /// The percentage of a step's messages that are held, by the step's time and node.
     held_steps: SortedMap<(SimTime, NodeId), u32>,
@@ -51,7 +52,7 @@ pub struct Walk {
     releases: u32,
     /// The number of old messages that are to arrive next.
     releases_due: u32,
-    /// Whether an ordered link may hold messages that the weather no longer blocks.
+    /// Whether an ordered link may hold messages that the filter no longer blocks.
     has_backlog: bool,
     servers: Vec<NodeId>,
     /// Whether it is a [rest](super::calm_ends), which makes no move.
@@ -59,10 +60,10 @@ pub struct Walk {
 }
 
 impl Walk {
-    /// Begins a walk. It often goes on in the weather that has led to its position.
-    pub fn new(position: Position, steps: u32, is_guided: bool, mut draws: Draws) -> Walk {
-        let style = Style::new(is_guided, &mut draws);
-        let weather = position.notes.weather.filter(|_| draws.random_ratio(2, 3));
+    /// Begins a walk. It often keeps the filter that has led to its position.
+    pub fn new(position: Position, steps: u32, is_guided: bool, tuning: Tuning, mut draws: Draws) -> Walk {
+        let style = Style::new(is_guided, tuning, &mut draws);
+        let filter = position.notes.filter.filter(|_| draws.random_ratio(2, 3));
         Walk {
             visits: Visits::default(),
             events: 0,
@@ -70,8 +71,9 @@ impl Walk {
             is_guided,
             steps_left: steps,
             calm_steps: if draws.random() { steps / 4 } else { 0 },
+            tuning,
             style,
-            weather: weather.unwrap_or_else(|| Weather::new(position.notes.actor, &mut draws)),
+            filter: filter.unwrap_or_else(|| Filter::new(position.notes.actor, &mut draws)),
             move_due: (position.events > 0 && draws.random_ratio(2, 3)).then(|| style.choose(draws.random())),
             held_steps: SortedMap::new(),
             releases: [0, 0, 10, 50][draws.random_range(0..4)],
@@ -86,7 +88,7 @@ impl Walk {
 
     /// Begins a rest. Its steps count from the arrival of the last held message.
     pub fn resting(position: Position, steps: u32) -> Walk {
-        Walk { is_resting: true, ..Walk::new(position, steps, false, Draws::seed_from_u64(0)) }
+        Walk { is_resting: true, ..Walk::new(position, steps, false, Tuning::STANDARD, Draws::seed_from_u64(0)) }
     }
 
     /// Takes one step. Returns false if the walk is over.
@@ -146,15 +148,15 @@ impl Walk {
         let step = self.held_steps.get(&(message.sent, message.from));
         let is_blocked = step.is_some_and(|percent| self.draws.random_ratio(*percent, 100))
             || self.blocks(&message)
-            || self.steps_left > self.calm_steps && self.draws.random_ratio(self.style.drizzle, 100);
-        if is_blocked && (self.weather.loses || !model.has_late_messages) && self.position.lose(message, model) {
+            || self.steps_left > self.calm_steps && self.draws.random_ratio(self.style.random_holds, 100);
+        if is_blocked && (self.filter.loses || !model.has_late_messages) && self.position.lose(message, model) {
             return false;
         }
         if is_blocked && model.has_late_messages || self.position.first_on_link(&message).is_some() {
             self.position.hold(message);
             return true;
         }
-        if !model.duplicates.is_empty() && self.draws.random_ratio(self.weather.duplicates, 100) {
+        if !model.duplicates.is_empty() && self.draws.random_ratio(self.filter.duplicates, 100) {
             let copies = self.position.notes.copies.iter().filter(|copy| copy.kind_hash == message.kind_hash).count();
             self.position.duplicate(message, model, copies < MOST_COPIES && self.draws.random_ratio(2, 3));
         }
@@ -164,9 +166,9 @@ impl Walk {
     fn blocks(&self, message: &Arrival) -> bool {
         let is_between_servers = || self.servers.contains(&message.from) && self.servers.contains(&message.to);
         if is_between_servers() {
-            self.weather.blocks(message)
+            self.filter.blocks(message)
         } else {
-            self.weather.mutes_clients || self.weather.hits_clients && self.weather.blocks(message)
+            self.filter.mutes_clients || self.filter.hits_clients && self.filter.blocks(message)
         }
     }
 
@@ -179,8 +181,11 @@ impl Walk {
         notes.actor = node;
         let is_server = self.servers.contains(&node);
         let may_have_changed = is_server && !step.is_passive;
-        let changes =
-            if may_have_changed && self.is_guided { notes.history.update(&**run, node, archive.salt) } else { 0 };
+        let changes = if may_have_changed && self.is_guided {
+            notes.history.update(&**run, node, archive.salt, &self.tuning)
+        } else {
+            0
+        };
         let kind = mix(step.kind, changes);
         self.visits.steps.push(kind);
         if changes != 0 {
@@ -200,7 +205,7 @@ impl Walk {
         let is_worth_a_copy = shapes.iter().any(|shape| is_of_step(*shape))
             || self.draws.random_range(0..SHAPES_FOR_A_COPY) < shapes.len();
         if is_worth_a_copy && is_early && has_room {
-            self.position.notes.weather = Some(self.weather);
+            self.position.notes.filter = Some(self.filter);
             self.visits.states.push((self.position.fork(), shapes));
         }
     }
@@ -212,7 +217,7 @@ impl Walk {
         if self.steps_left > self.calm_steps {
             self.move_due = self.style.reaction(kind, commonness, &mut self.draws).or(self.move_due);
         } else if self.steps_left == self.calm_steps {
-            self.set_weather(self.weather.calm());
+            self.set_filter(self.filter.opened());
             self.releases_due += self.draws.random_range(0..4);
         }
     }
@@ -225,22 +230,22 @@ impl Walk {
             let percent = if self.draws.random() { 100 } else { 50 };
             self.held_steps.entry((self.position.run.now(), actor)).or_insert(percent);
         }
-        let weather = match next {
+        let filter = match next {
             Move::Hold => return,
             Move::Fault => return self.cause_fault(node, model),
             Move::LastWords => {
                 self.cause_fault(node, model);
-                // In calm weather, the node can recover before its messages arrive.
-                if self.draws.random() { self.weather.calm() } else { self.weather }
+                // With an open filter, the node can recover before its messages arrive.
+                if self.draws.random() { self.filter.opened() } else { self.filter }
             }
-            Move::Silence => self.weather.silencing(node, &mut self.draws),
-            Move::Weather => Weather::new(any, &mut self.draws),
+            Move::Silence => self.filter.silencing(node, &mut self.draws),
+            Move::Filter => Filter::new(any, &mut self.draws),
         };
-        self.set_weather(weather);
+        self.set_filter(filter);
     }
 
-    fn set_weather(&mut self, weather: Weather) {
-        self.weather = weather;
+    fn set_filter(&mut self, filter: Filter) {
+        self.filter = filter;
         self.has_backlog = true;
     }
 
@@ -296,7 +301,7 @@ impl Walk {
         }
     }
 
-    /// Returns the index of a held message that keeps an ordered link closed, although the weather no longer blocks it.
+    /// Returns the index of a held message that keeps an ordered link closed, although the filter no longer blocks it.
     fn backlog(&self) -> Option<usize> {
         let held = &self.position.notes.held;
         (0..held.len())

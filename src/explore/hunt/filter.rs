@@ -1,5 +1,5 @@
-//! The weather of a walk: which messages it holds back for a while. Independent choices for each message would rarely silence a leader for
-//! a whole timeout, so the weather is about nodes, links and kinds of messages.
+//! The message filter of a walk: which messages it holds back for a while. Independent choices for each message would rarely silence a leader for
+//! a whole timeout, so the filter is about nodes, links and kinds of messages.
 
 use super::Draws;
 use super::style::draw_index;
@@ -8,7 +8,7 @@ use pessimist_scenario::{Arrival, mix};
 use rand::RngExt;
 
 #[derive(Clone, Copy)]
-pub struct Weather {
+pub struct Filter {
     pattern: Pattern,
     /// The share of the links, kinds or messages that the pattern blocks, in percent. `salt` decides which ones.
     percent: u64,
@@ -25,7 +25,7 @@ pub struct Weather {
 
 #[derive(Clone, Copy)]
 enum Pattern {
-    Calm,
+    Open,
     /// All messages from and to this node.
     Around(NodeId),
     /// The messages of this node to some others.
@@ -38,11 +38,11 @@ enum Pattern {
     Single,
 }
 
-impl Weather {
-    /// Draws a weather, which may be about this node. All probabilities are our choice.
-    pub fn new(node: NodeId, draws: &mut Draws) -> Weather {
+impl Filter {
+    /// Draws a filter, which may be about this node. All probabilities are our choice.
+    pub fn new(node: NodeId, draws: &mut Draws) -> Filter {
         let patterns = [
-            (3, Pattern::Calm, 0),
+            (3, Pattern::Open, 0),
             (2, Pattern::Around(node), 100),
             (1, Pattern::From(node), 100),
             (1, Pattern::From(node), 60),
@@ -55,7 +55,7 @@ impl Weather {
         ];
         let index = draw_index(&patterns.map(|(weight, ..)| weight), draws).expect("there are weights");
         let (_, pattern, percent) = patterns[index];
-        Weather {
+        Filter {
             pattern,
             percent,
             salt: draws.random(),
@@ -66,21 +66,21 @@ impl Weather {
         }
     }
 
-    /// Returns the weather in which a node loses touch with all others, or only its own messages are blocked.
-    pub fn silencing(self, node: NodeId, draws: &mut Draws) -> Weather {
+    /// Returns the filter with which a node loses touch with all others, or only its own messages are blocked.
+    pub fn silencing(self, node: NodeId, draws: &mut Draws) -> Filter {
         let pattern = if draws.random_ratio(2, 3) { Pattern::Around(node) } else { Pattern::From(node) };
-        Weather { pattern, percent: 100, ..self }
+        Filter { pattern, percent: 100, ..self }
     }
 
-    pub fn calm(self) -> Weather {
-        Weather { pattern: Pattern::Calm, mutes_clients: false, ..self }
+    pub fn opened(self) -> Filter {
+        Filter { pattern: Pattern::Open, mutes_clients: false, ..self }
     }
 
     pub fn blocks(&self, message: &Arrival) -> bool {
         let is_hit = |subject: u64| mix(mix(self.salt, subject), 0) % 100 < self.percent;
         let (from, to) = (message.from.index() as u64, message.to.index() as u64);
         match self.pattern {
-            Pattern::Calm => false,
+            Pattern::Open => false,
             Pattern::Around(node) => message.from == node || message.to == node,
             Pattern::From(node) => message.from == node && is_hit(to),
             Pattern::Sides => is_hit(from) != is_hit(to),
