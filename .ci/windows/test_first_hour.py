@@ -102,7 +102,7 @@ class FirstHour(unittest.TestCase):
         expect(windows(f"{ECHO} echo.py"), r"WSL.*\nVALID")
 
     def test_view_takes_each_key_once_and_quits(self):
-        expect(console("export", "x", "one"), r"status 0 \S*[^x]xone.txt.*asks to write")
+        expect(console("export", "x", "one"), r"status 0 \S*[^x]xone.txt.* e57 n4 is candidate")
 
     def test_view_takes_a_character_that_needs_altgr(self):
         expect(console("export", "[", "two"), r"\[two.txt")
