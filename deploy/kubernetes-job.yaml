@@ -36,8 +36,16 @@ spec:
               chmod a+r "$own"
               # The file of a sweep can end anywhere, so another pod may still be writing it.
               [ -z "$longest" ] || cat "$longest" >"$own"
-              # Exit code 1 means that a run was not as expected. That is a result, so the part must not run again.
-              pessimist sweep "$SCENARIO" --seeds "$SEEDS" --partition "$part/$PARTS" --jobs 1 --out "$own" || [ $? -eq 1 ]
+              # Status 1 (a run failed) and status 4 (a run was stopped) are results, so the part must not run again. But 4
+              # without a report means that the pod was short of memory, files or processes, so the part is unfinished.
+              status=0
+              report=$(pessimist sweep "$SCENARIO" --seeds "$SEEDS" --partition "$part/$PARTS" --jobs 1 --out "$own") || status=$?
+              printf '%s\n' "$report"
+              case $status in
+                0 | 1) ;;
+                4) [ -n "$report" ] || exit 4 ;;
+                *) exit "$status" ;;
+              esac
               mv -f "$own" "/results/part-$part.jsonl"
           env:
             - name: SCENARIO

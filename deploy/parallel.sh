@@ -16,9 +16,16 @@ shift 4
 pessimist=${PESSIMIST:-pessimist}
 mkdir -p "$folder"
 
-# A part exits with 1 if a run was not as expected. That is a result, not an error; merge reports the result of the whole sweep.
+# Status 1 (a run failed) and status 4 (a run was stopped) are results, which merge reports for the whole sweep. But 4 without a
+# report means that the machine was short of memory, files or processes, so the part is unfinished.
 part() {
-  "$1" sweep "$2" --seeds "$3" --partition "$4/$5" --jobs 1 --out "$6/part-$4.jsonl" "${@:7}" >/dev/null || [ $? -eq 1 ]
+  local report status=0
+  report=$("$1" sweep "$2" --seeds "$3" --partition "$4/$5" --jobs 1 --out "$6/part-$4.jsonl" "${@:7}") || status=$?
+  case $status in
+    0 | 1) ;;
+    4) [ -n "$report" ] || exit 4 ;;
+    *) exit "$status" ;;
+  esac
 }
 export -f part
 # --quote keeps arguments with spaces whole.

@@ -57,5 +57,14 @@ options=(--partition "$task/$parts" --jobs "${SLURM_CPUS_PER_TASK:-1}" "${@:4}")
 if [ "$1" = grade ]; then
   exec "$pessimist" grade "$2" --out "$folder/part-$task.json" "${options[@]}"
 fi
-# A part exits with 1 if a run was not as expected. That is a result, not an error; merge reports the result of the whole sweep.
-"$pessimist" sweep "$1" --seeds "$2" --out "$folder/part-$task.jsonl" "${options[@]}" || [ $? -eq 1 ]
+
+# Status 1 (a run failed) and status 4 (a run was stopped) are results, which merge reports for the whole sweep. But 4 without a
+# report means that the machine was short of memory, files or processes, so the part is unfinished.
+status=0
+report=$("$pessimist" sweep "$1" --seeds "$2" --out "$folder/part-$task.jsonl" "${options[@]}") || status=$?
+printf '%s\n' "$report"
+case $status in
+  0 | 1) ;;
+  4) [ -n "$report" ] || exit 4 ;;
+  *) exit "$status" ;;
+esac

@@ -347,3 +347,22 @@ fn the_kubernetes_manifest_is_an_indexed_job() {
     assert_eq!(merged.status.code(), Some(0), "{merged:?}");
     assert_eq!(bytes(&folder, "whole.jsonl"), bytes(&folder, "alone.jsonl"));
 }
+
+#[test]
+#[cfg(unix)]
+fn a_task_with_status_4_succeeds_only_if_its_part_is_finished() {
+    let folder = folder("slurm-stopped");
+    // Only the runs with an early election use up their events.
+    let scenario = r#"Scenario(
+        title: "Short", protocol: Raft(), cluster: {"replica": ["a", "b", "c"]}, events: 20, until: "180ms")"#;
+    std::fs::write(folder.join("short.ron"), scenario).unwrap();
+
+    let mut task = script("slurm-array.sh", &folder, "short.ron 0..20 parts");
+    task.env("SLURM_ARRAY_TASK_ID", "1").env("SLURM_ARRAY_TASK_COUNT", "1");
+    assert_eq!(task.output().unwrap().status.code(), Some(0));
+    assert_eq!(execute_in(&folder, "merge parts/part-1.jsonl").status.code(), Some(4));
+
+    // `sh sweep` stands in for a sweep on a machine that is short of memory.
+    std::fs::write(folder.join("sweep"), "exit 4").unwrap();
+    assert_eq!(task.env("PESSIMIST", "sh").output().unwrap().status.code(), Some(4));
+}
