@@ -1,7 +1,9 @@
 #![doc = include_str!("README.md")]
+// Checks the properties of a run, and gives the verdicts on its expectations.
+//
 // Where to start reading:
 //
-// - a promise is broken and explained: `check/property.rs`, `check/judge/mod.rs`, a checker such as `check/judge/agreement.rs`,
+// - a property is broken and explained: `check/property.rs`, `check/judge/mod.rs`, a checker such as `check/judge/agreement.rs`,
 //   `check/violation.rs`, `check/verdict/mod.rs`, `report/story/verdicts.rs`, `report/story/violations.rs`,
 //   `scenario/run/needed/mod.rs`, `explain/why/violation.rs`, `explain/why/deciding/mod.rs`, `explain/chart/mod.rs`
 #![allow(missing_docs, reason = "only the names that scenarios and tests of protocols use need a comment each")]

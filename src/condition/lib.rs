@@ -1,7 +1,7 @@
 //! Conditions: a small language for statements about one moment of a run, such as `anna + ben = 100`.
 //!
-//! Scenarios use it for invariants and goals, the debugger to run until something is true, and `why-not` to find what is missing. Like
-//! the judge, a condition sees only facts and operations, so it means the same for every protocol. A condition can also be a formula about
+//! Scenarios use it for invariants and goals, the debugger to run until something is true, and `why-not` to find what is missing.
+//! A plain condition sees only facts and operations, so it means the same for every protocol. A condition can also be a formula about
 //! states and messages. Then it is unknown to those who see only facts, and an observer of states must judge it.
 //!
 //! ```text

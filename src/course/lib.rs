@@ -1,5 +1,7 @@
 #![doc = include_str!("README.md")]
 
+// Hands out assignments, tests them, and grades them.
+//
 // Where to start reading:
 //
 // - follow `pessimist test`: `src/cli/commands/test/rounds.rs` orders the tests and prints; in `src/course/programs/`,

@@ -1,4 +1,6 @@
 #![doc = include_str!("README.md")]
+// Explains a run: its story, and why an event happened or did not happen.
+//
 // Where to start reading:
 //
 // - follow a reason to its message chart: the comment at the top of `src/explain/chart/mod.rs`. `src/scenario/run/tape/` records and

@@ -1,4 +1,6 @@
 #![doc = include_str!("README.md")]
+// Reads other tools' histories, logs and spans, so that our checks and views work on them.
+//
 // Where to start reading:
 //
 // - read another tool's file: in `src/import/`: `history/` for Jepsen, `vector_log/` for vector clocks, `spans/` for OpenTelemetry,

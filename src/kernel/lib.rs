@@ -1,4 +1,6 @@
 #![doc = include_str!("README.md")]
+// Simulates nodes with their network, clocks, disks and faults, in virtual time and from one seed.
+//
 // Where to start reading:
 //
 // - a message is sent, delayed and delivered: `node/ctx.rs`, `kernel/world.rs`, `kernel/network/delivery.rs` (the whole way),

@@ -1,4 +1,6 @@
 #![doc = include_str!("README.md")]
+// Runs nodes that were written for Maelstrom, and the labs of MIT's 6.5840.
+//
 // Where to start reading:
 //
 // - follow a test of a Maelstrom node: `src/maelstrom/README.md`, then `server.rs`; the shims start at `sitecustomize.py` and

@@ -1,4 +1,6 @@
-// The example in this text needs the kernel, so the crate `pessimist` tests it.
+// The interface between a protocol and the simulator.
+//
+// The example in README.md needs the kernel, so the crate `pessimist` tests it.
 #![cfg_attr(not(doctest), doc = include_str!("README.md"))]
 
 mod ballots;

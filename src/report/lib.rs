@@ -1,4 +1,6 @@
 #![doc = include_str!("README.md")]
+// Turns the results of runs, searches and proofs into text, pictures and pages.
+//
 // Where to start reading:
 //
 // - change what a node shows, in the debugger and on the page: `src/report/gauges/mod.rs`; a protocol's own words are its

@@ -1,5 +1,7 @@
 #![doc = include_str!("README.md")]
 
+// Reads scenario files, and runs them with their protocol.
+//
 // Where to start reading:
 //
 // - follow an event to its line: `locate` in `src/scenario/run/simulated_session.rs`; `src/node/places.rs` for Rust and

@@ -1,4 +1,5 @@
 #![doc = include_str!("README.md")]
+// Records the events of a run with their causes, describes them in sentences, and exports them.
 #![allow(missing_docs, reason = "an item has a comment only if its name and type do not say enough")]
 
 mod decider;
