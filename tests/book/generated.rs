@@ -8,14 +8,13 @@
 //!   one.
 //! - `<!-- code: src/protocols/clocks/lamport.rs#receive -->`: the next block is this item of the source with its comments and
 //!   attributes, without hidden methods. `#` can also be followed by a selection as above, in which `...` is omitted; `#doc-example` is the first example in a
-//!   Markdown file. `<!-- code: new --protocol Quorum#Cargo.toml -->` is a file that `pessimist new` writes with this option.
+//!   Markdown file.
 //! - `<!-- copy: shards/chord -->`: the next block is a diff of this scenario, and later commands can name the changed copy, `chord.ron`.
 //! - `<!-- fields: src/scenario/language/schema.rs#File -->`: the next lines are a table of the documented fields in this code.
 //! - `<!-- draw: run raft/leader-crash --format svg --from 1s -->`: the next line shows the picture that this command draws.
 //! - `<!-- screen: raft/figure-8 80x24 G -->`: the next line shows the debugger on a screen of this size, after these keys. `⏎` is Enter.
 
 use super::copies::ChangedCopy;
-use pessimist::course::starter_crate::{Source, crate_name, protocol_files};
 use pessimist_testing::{pessimist, python};
 use regex::Regex;
 use std::collections::BTreeMap;
@@ -106,9 +105,6 @@ impl Tool {
     /// Returns a part of a file in the repository.
     fn code(&self, place: &str) -> Result<String, String> {
         let (path, part) = place.split_once('#').unwrap_or((place, ""));
-        if let Some(protocol) = path.strip_prefix("new --protocol ") {
-            return new_crate(protocol, part);
-        }
         let text = std::fs::read_to_string(self.root.join(path)).map_err(|error| format!("{path}: {error}"))?;
         let lines: Vec<&str> = text.lines().collect();
         let piece = match part {
@@ -127,14 +123,6 @@ impl Tool {
         };
         if piece.is_empty() { Err(format!("{path} has no {part}")) } else { Ok(dedented(&piece)) }
     }
-}
-
-/// Returns a file of the crate that `pessimist new` writes for a protocol.
-fn new_crate(protocol: &str, file: &str) -> Result<String, String> {
-    let sources = Source::Folder("/home/ann/.local/share/pessimist/sources/VERSION".to_owned());
-    let files = protocol_files(protocol, &crate_name(protocol)?, &sources);
-    let found = files.into_iter().find(|(path, _)| path == file);
-    found.map(|(_, text)| text.trim_end().to_owned()).ok_or_else(|| format!("the new crate has no file {file:?}"))
 }
 
 /// Splits a command into words like a shell, with quotes but without any other shell syntax.

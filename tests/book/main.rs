@@ -162,8 +162,6 @@ fn each_kind_of_error_in_the_book_is_found() {
     };
     found("console", &|text| text.replacen(" Ben receives ", " Ben finds ", 1), "the tool says");
     found("code", &|text| text.replacen("ctx.now()", "ctx.then()", 1), "the tool says");
-    let new_crate = |text: String| text.replacen("<!-- code: src/", "<!-- code: new --protocol Tea#src/", 1);
-    found("new crate", &new_crate, "the new crate has no file");
     found(
         "heading",
         &|text| text.replacen("(no-shared-now.md)", "(no-shared-now.md#nowhere)", 1),
