@@ -38,14 +38,14 @@ function openArchive(bytes) {
   inside('#zip').dispatchEvent(new Event('change'));
 }
 
-/** Checks that the skeleton fails with a story, which plays and marks its lines. */
+/** Checks that the skeleton fails with a diagram, and that its run plays and marks its lines. */
 async function watchFailure() {
   expectTrue('the guide', /What you hand in/.test(visible('#handout-text').textContent));
   expectTrue('the hand-out', /exactly once/.test(visible('#handout-text').textContent));
   await until('the editor', () => visible('.cm-content'));
   await expectAccessible('the hand-out');
   expectEqual('the tests of the skeleton', await pressTests(), '0 of 5 tests passed.');
-  expectTrue('a story', /\n +1 {2}\S/.test(visible('#results [open] pre').textContent));
+  expectTrue('a diagram', /The steps around e\d+.*\n +a +s +b\n/.test(visible('#results [open] pre').textContent));
   await expectAccessible('the tests');
   visible('#results [open] button').click();
   await until('the picture', () => visible('.node'));

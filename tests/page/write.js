@@ -35,7 +35,7 @@ async function makeMistakes(raft) {
   /** @type {[string, string, RegExp, string?][]} A piece of the code, its replacement, the message, and the marked line if it is another one. */
   const mistakes = [
     ['this.votes.add(voter);', 'this.votes.add(voter;', /SyntaxError/],
-    ['{ Node, run }', '{ Node, rum }', /has no rum, only: Node run/],
+    ['{ Node, run }', '{ Node, rum }', /has no rum, only: Node condition run/],
     ['this.votes.add(voter);', 'this.votes.push(voter);', /mine.mjs failed: the timer election of n\d fires\s+TypeError/],
     ['this.votes.add(voter);', 'Math.random();', /Math.random\(\) differs each time/],
     ['this.wait();\n  }\n\n  wait', 'this.wait(); for (;;);\n  }\n\n  wait', /boot\(\) has not returned after 2 s/, 'boot() {'],
