@@ -1,9 +1,13 @@
 //! Explains why nothing more happens. It follows everything that a call has caused to where each thread ends, and knows no protocol.
 
+mod call;
+
+pub use call::waiting_call;
+
 use crate::lists::{distinct, sorted_distinct};
 use crate::run_index::History;
 use crate::words::listed;
-use pessimist_node::{EventId, Fact, NodeId, OperationId, SharedSort, SortedMap, SortedSet};
+use pessimist_node::{EventId, Fact, NodeId, SharedSort, SortedMap, SortedSet};
 use pessimist_trace::{EventKind, OperationRecord, Trace, event_text, grouped, node_text, nodes_text};
 
 /// Maximum number of endings that are told. Our choice.
@@ -38,32 +42,6 @@ pub struct Stall<'a> {
     trace: &'a Trace,
     history: History,
     last: EventId,
-}
-
-/// Returns the call that waits: the first without an answer among those with this label, or else after which its client gets no answer at all.
-pub fn waiting_call<'a>(trace: &'a Trace, label: Option<&str>) -> Option<&'a OperationRecord> {
-    let answered: SortedSet<OperationId> = trace
-        .facts()
-        .filter(|(.., fact)| matches!(fact, Fact::Returned { .. }))
-        .filter_map(|(.., fact)| fact.operation())
-        .collect();
-    let (done, open): (Vec<_>, Vec<_>) =
-        trace.operations().iter().partition(|it| answered.contains(&it.operation.id));
-    let last_done: SortedMap<_, _> = done.iter().map(|it| (trace.node(it.event), it.event)).collect();
-    let labelled = open.iter().find(|it| label.is_some() && it.label.as_deref() == label);
-    // The last calls of a busy client are open only because the run ends.
-    let is_busy =
-        |call: &OperationRecord| done.last().is_some_and(|it| it.event < call.event) && open[0].event < call.event;
-    let for_good = open.iter().filter(|it| last_done.get(&trace.node(it.event)) < Some(&it.event));
-    let for_good = for_good.clone().next().filter(|it| for_good.count() > 1 || !is_busy(it));
-    let call = *labelled.or(for_good).or(open.first())?;
-    // A call that sends nothing waits behind the earlier ones of its client, unless that has restarted or got an answer since.
-    let is_send = |id: EventId| trace.record(id).kind() == EventKind::Send && trace.handler_of(id) == call.event;
-    let is_queued = !std::iter::successors(Some(call.event), |id| trace.next(*id)).any(is_send);
-    let earlier = std::iter::successors(Some(call.event), |id| trace.previous(*id));
-    let earlier = earlier.take_while(|id| is_queued && trace.record(*id).kind() != EventKind::Boot);
-    let ahead = earlier.filter_map(|id| trace.operation(id)).take_while(|it| !answered.contains(&it.operation.id));
-    ahead.last().or(Some(call))
 }
 
 impl<'a> Stall<'a> {
