@@ -30,7 +30,7 @@ pub mod story;
 pub use budget::{unfinished, unfinished_run};
 pub use commands::{RunCommand, ScenarioCommand, with_variant};
 pub use film::{Film, Filmed, PageChart};
-pub use gauges::words::{content_words, field_words, full_content_words, value_words};
+pub use gauges::words::{content_words, field_words, full_content_words};
 pub use gauges::{Detail, Gauge, Gauges, Kind, LogEnd, LogEntry, Relation, Samples, WRONG_CLOCK, is_client, log_of};
 pub use page::{PLAYER, page, page_head};
 pub use proof::counterexample::{Captions, Span, Tone, TwoStates};

@@ -45,6 +45,7 @@ pub use text::{
     COLUMNS, Cells, Instants, cut, dates, escape_markdown, escape_xml, fitting, hung, layout, long_span,
     markdown_block, width, wrap, wrap_as_written,
 };
+pub use tree::words::{Precision, brief, named_fields, tidy, value_words};
 pub use tree::{Change, Tree, changes, gist_of, outline_of, tree_of};
 pub use untimed::UntimedTrace;
 pub use words::{

@@ -3,6 +3,7 @@
 //! Trees are built from a value's `Serialize`, so they show exactly the content of the state. Node ids appear as the nodes' names.
 
 mod build;
+pub(crate) mod words;
 
 #[cfg(test)]
 mod tests;

@@ -1,9 +1,10 @@
-//! Chooses the fields of a message and the changes of a state that are worth their room, and writes them briefly.
+//! Chooses the fields of a message and the changes of a state that are worth their room.
 
 use super::fields::takes_back;
 use crate::why::{AGES, IDENTIFIERS, RESULTS};
 use pessimist_node::SharedSort;
 use pessimist_trace::{Change, Tree, cut, width};
+pub use pessimist_trace::{brief, tidy};
 
 /// Maximum width of a value, and maximum number of fields of a message: our choice.
 const WIDEST: usize = 20;
@@ -62,43 +63,6 @@ fn collect(name: &'static str, value: &Tree, is_wanted: bool, fields: &mut Vec<(
         (_, Tree::Text(_)) => fields.push((name, cut(&text, WIDEST, "..."))),
         (_, long) if name.ends_with('s') || name == "log" => fields.extend(long.counted().map(|count| (name, count))),
         _ => {}
-    }
-}
-
-/// Writes a value without its types: `1.ann` for a ballot, `Put(x, 1)` for an operation.
-pub fn brief(value: &Tree) -> String {
-    let list =
-        |items: &mut dyn Iterator<Item = &Tree>, between: &str| items.map(brief).collect::<Vec<_>>().join(between);
-    match value {
-        Tree::Named("Int" | "Text" | "List", content) => brief(content),
-        Tree::Named(name, content) => match &**content {
-            Tree::Struct(_, fields) if fields.is_empty() => (*name).to_owned(),
-            Tree::Sequence(items) => format!("{name}({})", list(&mut items.iter(), ", ")),
-            Tree::Word(word) if word == "Absent" => (*name).to_owned(),
-            _ => format!("{name}({})", brief(content)),
-        },
-        Tree::Sequence(items) => format!("[{}]", list(&mut items.iter(), ", ")),
-        Tree::Struct(_, fields) if fields.iter().all(|(_, it)| matches!(it, Tree::Word(_))) => {
-            list(&mut fields.iter().map(|(_, it)| it), ".")
-        }
-        Tree::Struct(_, fields) => format!("[{}]", list(&mut fields.iter().map(|(_, it)| it), ", ")),
-        _ => tidy(&value.to_string()),
-    }
-}
-
-/// Removes the types of clients' data from a value that is written out, and the quotes around a single word.
-pub fn tidy(text: &str) -> String {
-    let bare = ["Int(", "Text("].iter().find_map(|name| text.strip_prefix(name)?.strip_suffix(')')).unwrap_or(text);
-    let word = bare.strip_prefix('"').and_then(|rest| rest.strip_suffix('"'));
-    match word {
-        Some(word) if word.starts_with(char::is_alphabetic) && word.chars().all(char::is_alphanumeric) => {
-            word.to_owned()
-        }
-        _ if bare.parse::<f64>().is_ok() && bare.split_once('.').is_some_and(|(_, digits)| digits.len() > 6) => {
-            format!("{:.6}", bare.parse::<f64>().unwrap_or_default())
-        }
-        _ if bare == "Absent" => "nothing".to_owned(),
-        _ => bare.to_owned(),
     }
 }
 

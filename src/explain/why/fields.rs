@@ -1,7 +1,7 @@
 //! The fields of a message that matter, as many as fit into a line.
 
 use pessimist_node::SharedSort;
-use pessimist_trace::{Tree, width};
+use pessimist_trace::{Precision, Tree, width};
 
 /// Names of fields that say how old a message is. A receiver must compare them, so a mistake is often there.
 pub const AGES: &[&str] =
@@ -23,18 +23,18 @@ pub fn message_fields(message: &Tree, room: usize) -> Option<String> {
             Tree::Sequence(items) => items.iter().any(is_record),
             single => !matches!(single, Tree::Word(_)),
         };
-        return Some(format!("with {}", shown(content, true))).filter(|text| has_meaning && fits(text));
+        return Some(format!("with {}", Precision::Exact.write(content))).filter(|text| has_meaning && fits(text));
     }
-    let all = |has_names: bool, room: usize| {
+    let all = |precision: Precision, room: usize| {
         let mut fields = Vec::new();
-        collect(content, has_names, room, &mut fields);
+        collect(content, precision, room, &mut fields);
         fields
     };
-    let whole = joined(all(true, usize::MAX).iter());
+    let whole = joined(all(Precision::Exact, usize::MAX).iter());
     if fits(&whole) {
         return Some(whole);
     }
-    let mut fields = all(false, room);
+    let mut fields = all(Precision::Unnamed, room);
     fields.retain(|(name, value)| value != "none" || RESULTS.contains(name));
     let mut order: Vec<usize> = (0..fields.len()).collect();
     order.shared_sort_by_key(|index| (!AGES.contains(&fields[*index].0), !RESULTS.contains(&fields[*index].0)));
@@ -56,36 +56,15 @@ fn joined<'a>(fields: impl Iterator<Item = &'a Field>) -> String {
 }
 
 /// Adds the fields of a struct. A field that is wider than `room` is replaced by its own fields.
-fn collect(tree: &Tree, has_names: bool, room: usize, fields: &mut Vec<Field>) {
+fn collect(tree: &Tree, precision: Precision, room: usize, fields: &mut Vec<Field>) {
     let Tree::Struct(_, own) = tree else { return };
     for (name, value) in own.iter().filter(|(name, _)| !IDENTIFIERS.contains(name)) {
-        let field = (*name, shown(value, has_names));
+        let field = (*name, precision.write(value));
         if width(&joined([&field].into_iter())) > room {
-            collect(value.content(), has_names, room, fields);
+            collect(value.content(), precision, room, fields);
         } else if fields.iter().all(|(other, _)| other != name) {
             fields.push(field);
         }
-    }
-}
-
-/// Formats a value. Clients' data looks as it does in stories: `[5 5]`. Without `has_names`, a struct shows only its values: `{1 ann}`.
-fn shown(tree: &Tree, has_names: bool) -> String {
-    let inner = |tree: &Tree| shown(tree, has_names);
-    match tree {
-        Tree::Word(word) if word == "Absent" => "nothing".to_owned(),
-        Tree::Named("Int" | "Text" | "List", content) => inner(content),
-        Tree::Named(name, content) => match &**content {
-            Tree::Struct(_, fields) if fields.is_empty() => (*name).to_owned(),
-            Tree::Struct(..) => format!("{name} {}", inner(content)),
-            _ => format!("{name}({})", inner(content)),
-        },
-        Tree::Sequence(items) => format!("[{}]", items.iter().map(inner).collect::<Vec<_>>().join(" ")),
-        Tree::Struct(_, fields) => {
-            let fields: Vec<Field> = fields.iter().map(|(name, value)| (*name, inner(value))).collect();
-            let values = || fields.iter().map(|field| field.1.as_str()).collect::<Vec<_>>().join(" ");
-            format!("{{{}}}", if has_names { joined(fields.iter()) } else { values() })
-        }
-        _ => tree.to_string(),
     }
 }
 
@@ -112,7 +91,7 @@ mod tests {
         let number = Tree::Named("Int", Box::new(Tree::Word("5".to_owned())));
         let ballot = Tree::Struct("Ballot", vec![("round", Tree::Word("1".to_owned()))]);
         let promise = Tree::Named("Promise", Box::new(Tree::Sequence(vec![ballot, number])));
-        assert_eq!(message_fields(&promise, 30).unwrap(), "with [{round: 1} 5]");
+        assert_eq!(message_fields(&promise, 30).unwrap(), "with [(round 1) 5]");
         let bare = Tree::Named("Fetch", Box::new(Tree::Sequence(vec![Tree::Word("0".to_owned())])));
         assert_eq!((message_fields(&promise, 15), message_fields(&bare, 80)), (None, None));
     }

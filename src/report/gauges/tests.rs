@@ -1,11 +1,11 @@
 //! Tests of the gauges at single events. `film/tests/picture.rs` follows them through whole runs.
 
-use super::words::{content_words, stamp_words, value_words};
+use super::words::{content_words, stamp_words};
 use super::{Detail, Gauge, Gauges, Kind};
 use pessimist_explain::History;
 use pessimist_node::{Cluster, EventId, SimTime};
 use pessimist_scenario::{Scenario, Session, library};
-use pessimist_trace::{EventKind, Lines, Trace, outline_of};
+use pessimist_trace::{EventKind, Lines, Trace, outline_of, value_words};
 use serde::Serialize;
 use std::collections::BTreeMap;
 
