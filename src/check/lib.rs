@@ -58,7 +58,7 @@ pub use judge::{Judge, is_required_by_default, mark_quiet, notes_among, set_mael
 pub use macros::shapes;
 pub use measures::table::COUNTED;
 pub use measures::{Measures, Meter, Traffic};
-pub use property::deciders;
+pub use property::{Definition, Timing, deciders, definition_of};
 pub use transactions::assumption::Assumption;
 pub use verdict::{
     Miss, Ruling, TRUE_FROM_START, Verdict, deciding_event, doubt, is_momentary, is_true_from_start, lack, miss,

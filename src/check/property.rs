@@ -1,4 +1,8 @@
-//! The table of properties. A row has everything about a property except its checker.
+//! The table of properties. A row names the facts that a property needs, its check, the words of its verdict, and how it is treated in
+//! runs that are cut short, shrunk or explained.
+//!
+//! The checkers are elsewhere, and so are the rules for searches (`watch/`) and for the logs of real services (`judge/service.rs`,
+//! `judge/damaged_lines.rs`). `docs/recipes.md` has the steps for a change.
 
 use crate::client_history::{causal, sessions};
 use crate::history::{Ending, OperationHistory};
@@ -14,24 +18,47 @@ use pessimist_node::{Evidence, leader_words};
 use pessimist_trace::Decider;
 
 /// How a property is checked, and how verdicts describe it.
-pub(crate) struct Definition {
+#[non_exhaustive]
+pub struct Definition {
     /// A protocol that does not declare all of these facts gives the property nothing to judge.
     needs: &'static [FactKind],
     /// The entry of a protocol's vocabulary without which a scenario may not claim the property; `None` for the last fact in `needs`.
     evidence: Option<Evidence>,
     /// Names the missing event if a run declares the needed facts, and still gives nothing to judge.
-    pub lacks: &'static str,
+    pub(crate) lacks: &'static str,
     /// The claim to suggest if the protocol declares facts of this other kind.
-    pub instead: Option<(FactKind, &'static str)>,
+    pub(crate) instead: Option<(FactKind, &'static str)>,
     is_liveness: bool,
     /// Empty unless the property consists of others.
     parts: &'static [Property],
-    pub check: Check,
-    pub observations: Observations,
+    pub(crate) check: Check,
+    pub(crate) observations: Observations,
     /// Describes in a few words why the property holds.
-    pub kept: fn(&Judge) -> String,
+    pub(crate) kept: fn(&Judge) -> String,
     /// The kinds of event that the explanation of a violation must contain. Empty if the property consists of others.
     decided_by: &'static [Decider],
+    /// Whether this safety property compares the nodes when all messages should have arrived, so that a run must not be cut short.
+    pub needs_the_end: bool,
+    /// Whether unfinished work looks like a violation, even like one that has happened at a single event.
+    pub is_broken_while_unfinished: bool,
+    /// Whether a client's answer violates it for good, although it is not checked during the run.
+    pub is_about_answers: bool,
+    /// Whether its check searches for an order of reads and writes, which can take long. A linearizable history must keep it.
+    pub is_searched: bool,
+    /// Whether a schedule, in which nothing has a duration, can show a violation.
+    pub timing: Timing,
+}
+
+/// The part that time plays in a property.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Timing {
+    /// Only the order of events matters.
+    OrderOnly,
+    /// A correct protocol may rely on the durations of its timers. For example, a lock can be a lease.
+    MayRelyOnTimers,
+    /// It judges the readings of clocks, which stand still in a schedule.
+    AboutClocks,
 }
 
 /// The source of a property's violations.
@@ -67,6 +94,11 @@ const PLAIN: Definition = Definition {
     observations: Observations::Reported,
     kept: |_| "kept".into(),
     decided_by: &[],
+    needs_the_end: false,
+    is_broken_while_unfinished: false,
+    is_about_answers: false,
+    is_searched: false,
+    timing: Timing::OrderOnly,
 };
 
 /// A consistency model that asks for one order of all calls.
@@ -77,13 +109,15 @@ const ORDER: Definition = Definition {
     check: Check::Order,
     observations: Computed(|judge, _| answered(judge).count() as u64),
     decided_by: &[Decider::Calls, Decider::Answer, Decider::Repetition, Decider::Loss],
+    is_about_answers: true,
+    is_searched: true,
     ..PLAIN
 };
 
 const fn isolation(level: Isolation) -> Definition {
     let (evidence, check) = (Some(Evidence::Transactions), Check::Isolation(level));
     let decided_by = &[Decider::Calls, Decider::Promise];
-    Definition { evidence, lacks: "no transaction committed", check, decided_by, ..ORDER }
+    Definition { evidence, lacks: "no transaction committed", check, decided_by, is_searched: false, ..ORDER }
 }
 
 /// A guarantee for the calls of each client.
@@ -92,6 +126,7 @@ const SESSION: Definition = Definition {
     evidence: Some(Evidence::Reads),
     observations: Computed(Judge::count_session_calls),
     decided_by: &[Decider::Answer],
+    is_about_answers: true,
     ..PLAIN
 };
 
@@ -202,6 +237,7 @@ table! {
         observations: Computed(|judge, _| if judge.history.applies.contains(&true) { writes(judge) } else { 0 }),
         kept: |judge| describe_writes(writes(judge), "missing"),
         decided_by: &[Decider::Loss],
+        needs_the_end: true,
         ..PLAIN
     },
     Linearizable = "each operation takes effect at one moment between call and return (Herlihy and Wing, 1990)" => ORDER,
@@ -261,6 +297,7 @@ table! {
         instead: Some((BecameLeader, "Holds(SinglePrimary) judges who leads")),
         observations: Facts(&[Acquired, Locked]),
         decided_by: &[Decider::Expiry, Decider::Witness],
+        timing: Timing::MayRelyOnTimers,
         ..PLAIN
     },
     Convergence = "at the end, all running replicas have the same updates and values (Shapiro and others, 2011)" => Definition {
@@ -285,6 +322,7 @@ table! {
         needs: &[Stamped],
         lacks: "no fact Stamped has both a time in its stamp and the field bound",
         decided_by: &[Decider::Trigger, Decider::ClockChange],
+        timing: Timing::AboutClocks,
         ..PLAIN
     },
     ClockError = "the true time lies within the error that a node states (Cristian, 1989)" => Definition {
@@ -292,6 +330,7 @@ table! {
         lacks: "no node estimated the time",
         observations: Facts(&[ClockEstimated]),
         decided_by: &[Decider::Trigger, Decider::ClockChange],
+        timing: Timing::AboutClocks,
         ..PLAIN
     },
     ExternalConsistency = "an operation that begins after another returned has a larger timestamp (Corbett and others, 2012)" => Definition {
@@ -299,6 +338,7 @@ table! {
         lacks: "there are no two operations with timestamps to compare: fewer than two facts Stamped have the field operation",
         instead: Some((Returned, "Holds(Linearizable) judges the answers that clients get")),
         decided_by: &[Decider::RealTimeOrder, Decider::ClockChange],
+        timing: Timing::AboutClocks,
         ..PLAIN
     },
     BroadcastValidity = "if a correct node broadcasts a message, all correct nodes deliver it (Cachin and others, 2011)" => Definition {
@@ -339,6 +379,9 @@ table! {
         observations: Computed(|judge, _| judge.snapshots.nodes() as u64),
         kept: |judge| judge.snapshots.describe_money(judge.is_quiet),
         decided_by: &[Decider::Crossing],
+        needs_the_end: true,
+        // An unfinished snapshot lacks money too.
+        is_broken_while_unfinished: true,
         ..PLAIN
     },
     UniformAgreement = "if any node delivers a message, even one that crashes, all correct nodes do (Cachin and others, 2011)" => Definition {
@@ -353,6 +396,7 @@ table! {
         observations: Computed(|judge, _| if judge.knows_stores() { writes(judge) } else { 0 }),
         kept: |judge| describe_writes(writes_of_keys(judge), "gone"),
         decided_by: &[Decider::Loss],
+        needs_the_end: true,
         ..PLAIN
     },
     MonotonicWrites = "a client's writes take effect everywhere in their order (Terry and others, 1994)" => Definition {
@@ -376,6 +420,7 @@ table! {
         check: AtEnd(|judge, property| judge.check_calls(property, causal::causally_consistent)),
         observations: Computed(|judge, _| reads(judge) as u64),
         kept: |judge| format!("none of {} reads missed a write that it may depend on", reads(judge)),
+        is_searched: true,
         ..SESSION
     },
     NoResurrection = "a deleted or overwritten value does not come back (ours)" => Definition {
@@ -451,6 +496,7 @@ table! {
     SameVerdict = "no device shows a change that another device with the same changes hides (ours)" => Definition {
         lacks: "no two running devices have the same changes",
         kept: |_| "devices with the same changes show the same".into(),
+        needs_the_end: true,
         ..AUTHORITY
     },
     NoBackdating = "a device shows nothing that a member made after hearing of its own removal (ours)" => Definition {
@@ -460,6 +506,7 @@ table! {
     ReadUncommitted = "transactions overwrite each other in one order, and read no invented value (Adya and others, 2000)" => Definition {
         check: AtEnd(|judge, _| Ok(judge.dirty_write())),
         kept: |judge| judge.describe_clean_writes(),
+        is_about_answers: false,
         ..isolation(Isolation::ReadCommitted)
     },
     Echoed = "each request gets its own content back (Maelstrom, echo)" => Definition {
@@ -512,6 +559,11 @@ impl Property {
     pub const fn judged_by(self) -> &'static [FactKind] {
         self.definition().needs
     }
+}
+
+/// Returns the row of a property. This is no method, because the methods of [`Property`] are part of the released interface.
+pub const fn definition_of(property: Property) -> &'static Definition {
+    property.definition()
 }
 
 /// Returns the kinds of event that decide whether a property is violated.

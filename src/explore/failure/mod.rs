@@ -1,4 +1,5 @@
-//! The one rule that says whether a run has failed, and how. Every command asks it, with the [`Purpose`] of its run.
+//! Decides whether a run has failed, and how. Runs, sweeps, hunts, shrinking and tests ask here, each with its [`Purpose`].
+//! Searches and proofs judge states instead.
 
 mod grounds;
 mod lines;
@@ -8,7 +9,7 @@ pub use lines::{Unjudged, broken_expectation, broken_promise, failure_of, unjudg
 
 use grounds::unelected;
 use pessimist_check::{
-    Claim, Judge, Miss, Property, Ruling, State, UnelectedLeader, Violation, has_failed_function,
+    Claim, Judge, Miss, Ruling, State, UnelectedLeader, Violation, definition_of, has_failed_function,
     is_required_by_default, miss,
 };
 use pessimist_kernel::StopReason;
@@ -54,10 +55,6 @@ pub struct EndedRun<'a> {
     pub over: StopReason,
     pub end: SimTime,
 }
-
-/// Safety properties that compare the nodes at the end of a run, when all messages should have arrived.
-const NEEDS_THE_END: &[Property] =
-    &[Property::AcksDurable, Property::WritesKept, Property::SameVerdict, Property::MoneyConserved];
 
 impl Purpose {
     /// Returns the failure of a run, or `None` if it passes.
@@ -122,7 +119,7 @@ impl Purpose {
                 !matches!(that, State::Ok(_) | State::Applied(_) | State::AllHave(_))
             }
             (Purpose::Unfinished, Claim::Holds(property)) => {
-                !property.is_liveness() && !NEEDS_THE_END.contains(property)
+                !property.is_liveness() && !definition_of(*property).needs_the_end
             }
             (Purpose::Hunt | Purpose::Unfinished, _) => false,
         }

@@ -1,7 +1,9 @@
 //! The failure that a smaller run must show, and how to recognise it in a run.
 
 use super::Goal;
-use pessimist_check::{Claim, Judge, Miss, OperationHistory, Property, Ruling, is_momentary, miss, notes_among};
+use pessimist_check::{
+    Claim, Judge, Miss, OperationHistory, Property, Ruling, definition_of, is_momentary, miss, notes_among,
+};
 use pessimist_node::{EventId, SimTime};
 use pessimist_scenario::{CheckedRun, Failure, RecordedRun, Runner, Scenario};
 use pessimist_trace::Lines;
@@ -77,8 +79,7 @@ impl Sought {
             Goal::Missed(index) => Subject::Missed(scenario.expect[index].claim.clone()),
         };
         let is_about_the_end = match &subject {
-            // An unfinished snapshot lacks money too.
-            Subject::Broken(Property::MoneyConserved) => true,
+            Subject::Broken(property) if definition_of(*property).is_broken_while_unfinished => true,
             Subject::Broken(property) => judge.violation(*property).is_some_and(|it| !is_momentary(judge, &it)),
             Subject::Missed(claim) => !matches!(miss(judge, claim, end), Some(Miss::False(_))),
             Subject::Panic(_) => false,

@@ -32,7 +32,7 @@ use super::control::Control;
 use super::failure::Sought;
 use super::keep::Keep;
 use super::tree::{self, Path};
-use pessimist_check::{Claim, Measure, Property, condition, condition_of};
+use pessimist_check::{Claim, Measure, Property, Timing, condition, condition_of, definition_of};
 use pessimist_condition::{parse_as_function, reads_time};
 use pessimist_kernel::{Action, CLIENTS, LinkAction, NodeAction, Plan, Rule, Trigger, has_drawn_key};
 use pessimist_node::{DiskMode, Op, SimTime};
@@ -131,7 +131,8 @@ impl<'a> Reason<'a> {
         reason.needs_all_servers &= !reason.knows_correct() && !reason.restarts;
         reason.needs_all_servers |= limits.down.is_some();
         reason.fits_a_schedule &= match reason.sought.property() {
-            Some(property) => !is_about_clocks(property) && (reason.sought.is_safety() || reason.knows_correct()),
+            Some(property) if definition_of(property).timing == Timing::AboutClocks => false,
+            Some(_) => reason.sought.is_safety() || reason.knows_correct(),
             None => reason.sought.claim().is_some() && reason.sought.is_final() && !reason.needs_its_setup,
         };
         if !reason.knows_correct() && reason.fits_a_schedule {
@@ -147,9 +148,9 @@ impl<'a> Reason<'a> {
     }
 
     fn may_rely_on_time(&self, scenario: &Scenario) -> bool {
-        // A lock can be a lease that only timers end.
-        let is_about_lock = self.keep.is_find && self.sought.property() == Some(Property::MutualExclusion);
-        scenario.plan.schedule.is_none() && (self.keep.needs_time || is_about_lock)
+        let timing = self.sought.property().map(|property| definition_of(property).timing);
+        let may_rely_on_timers = self.keep.is_find && timing == Some(Timing::MayRelyOnTimers);
+        scenario.plan.schedule.is_none() && (self.keep.needs_time || may_rely_on_timers)
     }
 
     /// Returns whether the scenario fails in this way only with that part.
@@ -315,11 +316,6 @@ fn is_independent(rule: &Rule, claimed: &Rule) -> bool {
     let (keys, needed) = (op.keys(), wanted.keys());
     let is_apart = !keys.is_empty() && !needed.is_empty() && keys.iter().all(|key| !needed.contains(key));
     op.is_read() || is_apart && !has_drawn_key(op)
-}
-
-/// Returns whether a promise concerns clocks, which stand still in a schedule.
-fn is_about_clocks(property: Property) -> bool {
-    matches!(property, Property::ClockError | Property::TimestampBound | Property::ExternalConsistency)
 }
 
 /// Returns whether an action of a rule can restart a process.

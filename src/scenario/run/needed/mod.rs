@@ -20,7 +20,7 @@ use super::runner::Runner;
 use super::work::Work;
 use outcome::{Broken, Outcome};
 use parts::Part;
-use pessimist_check::{Claim, Judge, Property, Violation, deciders};
+use pessimist_check::{Claim, Judge, Property, Violation, deciders, definition_of};
 use pessimist_explain::{Blame, Causes, Certainty, NeededFault, bearing_faults};
 use pessimist_kernel::{Plan, Trigger};
 use pessimist_node::{EventId, Fact, Fault};
@@ -85,7 +85,7 @@ pub fn find_causes(runner: &dyn Runner, plan: &Plan, trace: &Trace, effect: Effe
 pub(super) struct Findings {
     judge: Judge,
     violations: Vec<Violation>,
-    /// The violations of [`SEARCHED`]. They are searched for when the first answer is explained.
+    /// The violations of the properties that need a search. It is made when the first answer is explained.
     disorders: OnceLock<Vec<Violation>>,
 }
 
@@ -93,7 +93,9 @@ impl Findings {
     /// Judges a run again. Returns `None` if it is too long for that.
     pub(super) fn from_run(runner: &dyn Runner, plan: &Plan, trace: &Trace) -> Option<Findings> {
         let judge = (trace.len() * FEWEST_RUNS <= most_events(runner)).then(|| runner.judge(plan.seed).ok())??.judge;
-        let checked = Property::ALL.iter().filter(|it| !SEARCHED.contains(it) && it.parts().len() == 1);
+        let checked = Property::ALL
+            .iter()
+            .filter(|property| !definition_of(**property).is_searched && property.parts().len() == 1);
         let violations = checked.filter_map(|property| judge.violation(*property)).collect();
         Some(Findings { judge, violations, disorders: OnceLock::new() })
     }
@@ -111,7 +113,10 @@ impl Findings {
     fn search(&self, is_short: bool) -> Vec<Violation> {
         // A history that is linearizable keeps the weaker properties too.
         let Some(first) = self.judge.violation(Property::Linearizable) else { return Vec::new() };
-        let weaker = SEARCHED.iter().filter(|it| is_short && **it != Property::Linearizable);
+
+        // The table has the stronger ones first, but the violation of a weaker one says more.
+        let searched = Property::ALL.iter().rev().filter(|property| definition_of(**property).is_searched);
+        let weaker = searched.filter(|property| is_short && **property != Property::Linearizable);
         std::iter::once(first).chain(weaker.filter_map(|property| self.judge.violation(*property))).collect()
     }
 
@@ -128,10 +133,6 @@ impl Findings {
         self.at(trace, event).filter(is_promised).map(blame_of).collect()
     }
 }
-
-/// Properties that need a search to check.
-const SEARCHED: &[Property] =
-    &[Property::Linearizable, Property::CausallyConsistent, Property::SequentiallyConsistent];
 
 /// Returns what an explanation must know of a violation.
 pub fn blame_of(violation: &Violation) -> Blame {

@@ -1,25 +1,10 @@
 //! Decides whether an outcome of one run also happens in another run.
 
 use crate::run::runner::Runner;
-use pessimist_check::{Claim, Judge, Miss, OperationHistory, Property, Violation, miss};
+use pessimist_check::{Claim, Judge, Miss, OperationHistory, Property, Violation, definition_of, miss};
 use pessimist_explain::{is_answer, missed_write};
 use pessimist_node::{EventId, Fact, FactKind, NodeId, SimSpan, SimTime};
 use pessimist_trace::{Lines, Trace};
-
-/// Properties that a client's answer violates for good, although they are not checked during the run.
-const OF_ANSWERS: &[Property] = &[
-    Property::Linearizable,
-    Property::SequentiallyConsistent,
-    Property::CausallyConsistent,
-    Property::ReadYourWrites,
-    Property::MonotonicReads,
-    Property::MonotonicWrites,
-    Property::WritesFollowReads,
-    Property::ReadCommitted,
-    Property::SnapshotIsolated,
-    Property::Serializable,
-    Property::StrictlySerializable,
-];
 
 /// An outcome of the original run, with the details that identify it in another run.
 pub enum Outcome {
@@ -43,7 +28,7 @@ impl Broken {
     /// Returns the violation of a property, if the judge has found it at this event.
     pub fn from_judge(judge: &Judge, property: Property, event: EventId) -> Option<Broken> {
         let violation = judge.violation(property).filter(|violation| violation.event == event)?;
-        let is_of_answer = OF_ANSWERS.contains(&violation.promise);
+        let is_of_answer = definition_of(violation.promise).is_about_answers;
         let events = if is_of_answer { std::slice::from_ref(&event) } else { &violation.culprits };
         let is_unique = |one: &OperationHistory| {
             judge.history().operations().filter(|other| (other.client, &other.op) == (one.client, &one.op)).count()
@@ -74,7 +59,7 @@ impl Broken {
         (self.operations.is_empty() && (!at_same_node || again.node == self.violation.node)) || blamed(judge, &again.culprits).any(|it| self.concerns(it))
             || (matches!(property, Property::WritesKept | Property::AcksDurable) && is_lost())
             // An earlier answer can reveal the same disorder.
-            || (OF_ANSWERS.contains(&property) && again.time <= self.violation.time)
+            || (definition_of(property).is_about_answers && again.time <= self.violation.time)
     }
 }
 
