@@ -1,7 +1,7 @@
 //! Notes the calls of handlers, so that they can be repeated without their world.
 
 use crate::world::World;
-use pessimist_node::{ClockReading, Effect, Node};
+use pessimist_node::{ClockReading, Effect, Node, NodeId};
 
 /// The values that a handler has read from its context, and the effects that it has requested.
 #[derive(Clone, Debug)]
@@ -14,4 +14,12 @@ pub struct HandlerCall<N: Node> {
 /// Returns the calls since the last use of this function, and goes on noting them. The run stays the same.
 pub fn take_calls<N: Node>(world: &mut World<N>) -> Vec<HandlerCall<N>> {
     world.calls.replace(Vec::new()).unwrap_or_default()
+}
+
+/// Returns the unfinished effects of a node's calls: the writes that are not durable yet, and then all that waits for a sync.
+pub fn pending_effects<N: Node>(world: &World<N>, node: NodeId) -> Vec<Effect<N>> {
+    let storage = &world.processes[node.index()].disk.storage;
+    let cached = storage.cache.iter().cloned().map(Effect::Write);
+    let held = storage.syncs.iter().flat_map(|sync| &sync.held).map(|(effect, _)| effect.clone());
+    cached.chain(held).collect()
 }

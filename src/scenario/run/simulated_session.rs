@@ -201,8 +201,7 @@ impl<N: Node> Run<N> {
 
     /// Repeats the run for an observer of formulas, and returns its results.
     pub(super) fn observed_by(&self, mut observer: Observer) -> Vec<Observed> {
-        let mut world = self.checkpoints[0].clone();
-        world.resume(&self.record);
+        let mut world = self.checkpoint_before(0);
         while world.events() < self.whole_events() && self.work.reach(world.events()) {
             world.step(&mut (&mut observer as &mut dyn Sink<N>));
             observer.look(&world, &self.config);
@@ -220,6 +219,14 @@ impl<N: Node> Run<N> {
         self.steps.partition_point(|&first| first <= id.0).saturating_sub(1)
     }
 
+    /// Returns a copy of the last checkpoint before an event, ready to run.
+    fn checkpoint_before(&self, event: u32) -> World<N> {
+        let after = self.checkpoints.partition_point(|world| world.events() <= event);
+        let mut world = self.checkpoints[after - 1].clone();
+        world.resume(&self.record);
+        world
+    }
+
     /// Sets `before` and `here` to the worlds before and after the step that contains an event.
     fn seek(&mut self, id: EventId, mut sink: &mut dyn Sink<N>) {
         let index = self.step_of(id);
@@ -230,9 +237,7 @@ impl<N: Node> Run<N> {
         if index == self.inspected {
             self.here = self.before.clone();
         } else if self.here.events() > first || first - self.here.events() > self.every {
-            let after = self.checkpoints.partition_point(|world| world.events() <= first);
-            self.here = self.checkpoints[after - 1].clone();
-            self.here.resume(&self.record);
+            self.here = self.checkpoint_before(first);
         }
         while self.here.events() < first {
             self.here.step(&mut (&mut () as &mut dyn Sink<N>));
@@ -407,8 +412,7 @@ impl<N: Node> Session for Run<N> {
 
     fn follow(&mut self, follower: &mut Follower<'_>) {
         let mut following = Following { cluster: self.trace.cluster().clone(), follower };
-        let mut world = self.checkpoints[0].clone();
-        world.resume(&self.record);
+        let mut world = self.checkpoint_before(0);
         while world.events() < self.whole_events() {
             world.step(&mut (&mut following as &mut dyn Sink<N>));
         }

@@ -37,9 +37,7 @@ impl<N: Node> Run<N> {
     }
 
     pub(super) fn record_tape(&self, events: Range<u32>) -> Arc<dyn Tape> {
-        let mut world = self.checkpoints[0].clone();
-        world.resume(&self.record);
-        record(world, &self.config, events)
+        record(self.checkpoint_before(events.start), &self.config, events)
     }
 }
 

@@ -7,6 +7,7 @@ pub(super) use recording::record;
 pub use replay::TRIAL_GUARD;
 
 use pessimist_explain::{Replay, Tape, TapedStep};
+use pessimist_kernel::{World, pending_effects};
 use pessimist_node::{ClockReading, Cluster, Disk, Effect, EventId, Node, NodeId, Operation, SortedMap};
 use pessimist_trace::{Change, Tree, changes, outline_of};
 use std::sync::Arc;
@@ -51,14 +52,30 @@ struct Machine<N: Node> {
 }
 
 impl<N: Node> Machine<N> {
+    /// Copies a node from its world. On a tape nothing waits for a sync, so its pending writes and timers take effect at once.
+    fn from_world(world: &World<N>, node: NodeId) -> Self {
+        let state = world.node(node).cloned().map(Arc::new);
+        let mut machine = Machine { state, disk: Arc::new(world.platter(node).clone()), timers: Arc::default() };
+        for (timer, _) in world.timers(node) {
+            machine.switch(timer, true);
+        }
+
+        machine.apply(pending_effects(world, node), usize::MAX);
+        machine
+    }
+
     /// Applies a step to the disk and the timers. Returns its other effects: messages and facts.
-    fn settle(&mut self, input: &Input<N>, effects: Vec<Effect<N>>, mut durable: usize) -> Vec<Effect<N>> {
+    fn settle(&mut self, input: &Input<N>, effects: Vec<Effect<N>>, durable: usize) -> Vec<Effect<N>> {
         match input {
             Input::Boot(_) => self.timers = Arc::default(),
             Input::Timer(timer) => self.switch(timer, false),
             _ => {}
         }
+        self.apply(effects, durable)
+    }
 
+    /// Applies the changes of timers and the first `durable` writes. Returns the messages and facts.
+    fn apply(&mut self, effects: Vec<Effect<N>>, mut durable: usize) -> Vec<Effect<N>> {
         let mut outputs = Vec::new();
         for effect in effects {
             match effect {

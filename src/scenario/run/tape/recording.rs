@@ -1,4 +1,4 @@
-//! Repeats a run once, and records its tape.
+//! Repeats a run or a part of it, and records its tape.
 
 use super::{Details, Input, Machine, Recording};
 use pessimist_explain::{Tape, TapedStep};
@@ -7,15 +7,17 @@ use pessimist_node::{Disk, Effect, Event, EventId, Node, NodeId, Sink, SortedMap
 use std::ops::Range;
 use std::sync::Arc;
 
-/// Records the steps among these events. `world` must be at the start of its run.
+/// Records the steps among these events. `world` must not be past the first of them.
 pub fn record<N: Node>(mut world: World<N>, config: &N::Config, events: Range<u32>) -> Arc<dyn Tape> {
+    while world.events() < events.start && world.over().is_none() {
+        world.step(&mut (&mut () as &mut dyn Sink<N>));
+    }
+
     let cluster = world.cluster().clone();
-    let blank = Machine { state: None, disk: Arc::new(N::blank_disk(config)), timers: Arc::default() };
     let mut recorder = Recorder {
-        machines: vec![blank; cluster.len()],
+        machines: cluster.ids().map(|node| Machine::from_world(&world, node)).collect(),
         waiting: vec![Vec::new(); cluster.len()],
         seen: Vec::new(),
-        is_on: false,
         tape: Recording {
             cluster,
             config: config.clone(),
@@ -27,12 +29,6 @@ pub fn record<N: Node>(mut world: World<N>, config: &N::Config, events: Range<u3
 
     take_calls(&mut world);
     while world.events() < events.end {
-        if !recorder.is_on && world.events() >= events.start {
-            recorder.is_on = true;
-            for node in world.cluster().ids() {
-                recorder.machines[node.index()].state = world.node(node).cloned().map(Arc::new);
-            }
-        }
         let over = world.step(&mut (&mut recorder as &mut dyn Sink<N>));
         recorder.add(take_calls(&mut world));
         if over.is_some() {
@@ -49,8 +45,6 @@ struct Recorder<N: Node> {
     waiting: Vec<Vec<(usize, Effect<N>)>>,
     /// The events of the world's current step.
     seen: Vec<(EventId, NodeId, Seen<N>)>,
-    /// Whether the tape has begun. Before that, only disks and timers are followed.
-    is_on: bool,
 }
 
 enum Seen<N: Node> {
@@ -67,10 +61,8 @@ impl<N: Node> Sink<N> for Recorder<N> {
             What::Deliver { from, msg } => Seen::Input(Input::Message(from, msg.clone()), None),
             What::TimerFired { timer } => Seen::Input(Input::Timer(timer.clone()), None),
             What::Operation { operation, .. } => Seen::Input(Input::Operation(operation.clone()), None),
-            What::Send { to, msg, .. } if self.is_on => {
-                Seen::Output(Effect::Send { to, msg: msg.clone() }, event.cause)
-            }
-            What::Fact(fact) if self.is_on => Seen::Output(Effect::Observe(fact.clone()), event.cause),
+            What::Send { to, msg, .. } => Seen::Output(Effect::Send { to, msg: msg.clone() }, event.cause),
+            What::Fact(fact) => Seen::Output(Effect::Observe(fact.clone()), event.cause),
             _ => return,
         };
         if let Some(node) = event.node {
@@ -81,7 +73,6 @@ impl<N: Node> Sink<N> for Recorder<N> {
     fn state(&mut self, id: EventId, _: NodeId, state: Option<&N>) {
         if let Some((event, _, Seen::Input(_, after))) = self.seen.last_mut()
             && *event == id
-            && self.is_on
         {
             *after = state.cloned().map(Arc::new);
         }
@@ -120,7 +111,7 @@ impl<N: Node> Recorder<N> {
         }
 
         let machine = &mut self.machines[node.index()];
-        let before = self.is_on.then(|| machine.clone());
+        let before = machine.clone();
         let mut writes = Vec::new();
         for effect in &call.effects {
             if let Effect::Write(write) = effect {
@@ -128,7 +119,6 @@ impl<N: Node> Recorder<N> {
             }
         }
         let outputs = machine.settle(&input, call.effects, usize::MAX);
-        let Some(before) = before else { return };
         if machine.state != state {
             machine.state = state;
         }

@@ -5,6 +5,7 @@ use crate::run::runner::caught;
 use pessimist_explain::{Likeness, Replay};
 use pessimist_node::{Ctx, Effect, EventId, Kinds, Node, NodeId, in_run};
 use pessimist_trace::{Change, changes};
+use std::collections::VecDeque;
 use std::sync::{Arc, OnceLock};
 
 /// Calls a function, and also returns if that panics. A web page needs it, because its panics abort: without some of its steps, a
@@ -55,7 +56,9 @@ impl<'a, N: Node> Trial<'a, N> {
     }
 
     /// Pairs the outputs of a step with the recorded ones: first the equal ones, then those of the same kind.
-    fn compare(&mut self, step: usize, mut outputs: Vec<Effect<N>>) -> Vec<Likeness> {
+    fn compare(&mut self, step: usize, outputs: Vec<Effect<N>>) -> Vec<Likeness> {
+        // A step can have hundreds of outputs, and mostly the first one fits.
+        let mut outputs = VecDeque::from(outputs);
         let recorded = &self.tape.details[step].outputs;
         let mut result = vec![Likeness::Missing; recorded.len()];
         for likeness in [Likeness::Same, Likeness::Alike] {
@@ -67,7 +70,7 @@ impl<'a, N: Node> Trial<'a, N> {
                     |it: &Effect<N>| if likeness == Likeness::Same { it == recorded } else { is_alike(it, recorded) };
                 let Some(found) = outputs.iter().position(fits) else { continue };
                 result[index] = likeness;
-                if let Effect::Send { msg, .. } = outputs.remove(found) {
+                if let Some(Effect::Send { msg, .. }) = outputs.remove(found) {
                     self.sent.push((self.tape.steps[step].outputs[index], msg));
                 }
             }
