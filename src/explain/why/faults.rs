@@ -310,9 +310,8 @@ const FEW: usize = 6;
 
 /// Returns the faults that affected an event according to the trace. It is not known whether the event would have happened without
 /// them.
-pub fn bearing_faults(trace: &Trace, event: EventId) -> Vec<NeededFault> {
-    let run = RunIndex::from_trace(trace);
-    Explainer::new(&run).bearing(event)
+pub fn bearing_faults(run: &RunIndex, event: EventId) -> Vec<NeededFault> {
+    Explainer::new(run).bearing(event)
 }
 
 /// Describes a fault that exists from the start: `n1's clock is 2 s ahead`.

@@ -83,10 +83,10 @@ impl TerminalStory<'_> {
 
     /// Explains a violation. `has_file`: the scenario is in a file, so a command can show the violation.
     pub(super) fn report(&self, index: &RunIndex, violation: &Violation, has_file: bool) -> Report {
-        let (plan, trace) = (&self.scenario.plan, self.opened.session.trace());
+        let plan = &self.scenario.plan;
         let effect = Effect::Broken(violation.promise, violation.event);
-        let guess = || guess_causes(trace, &violation.culprits, violation.event);
-        let causes = self.runner.map(|runner| find_causes(runner, plan, trace, effect).unwrap_or_else(guess));
+        let guess = || guess_causes(index, &violation.culprits, violation.event);
+        let causes = self.runner.map(|runner| find_causes(runner, plan, index, effect).unwrap_or_else(guess));
         let is_guessed = causes.as_ref().is_none_or(|causes| causes.certainty == Certainty::Guessed);
         let causes = match is_guessed && self.may_guess_causes {
             true => guess(),

@@ -18,7 +18,7 @@ use pessimist::node::{EventId, NodeId, Op, SimSpan};
 use pessimist::report::shown_violations;
 use pessimist::scenario::{Effect, RecordedRun, Registry, Runner, Scenario, library};
 use pessimist::trace::Lines;
-use pessimist_explain::{Causes, Certainty};
+use pessimist_explain::{Causes, Certainty, RunIndex};
 use pessimist_scenario::find_causes;
 use pessimist_testing::all_cases;
 use rayon::prelude::*;
@@ -91,7 +91,7 @@ fn same_outcome(judge: &Judge, violation: &Violation, other: &Judge) -> Option<V
 
 fn causes(runner: &dyn Runner, plan: &Plan, run: &RecordedRun, violation: &Violation) -> Option<Causes> {
     let effect = Effect::Broken(violation.promise, violation.event);
-    find_causes(&*runner.replanned(plan.clone()), plan, run.session.trace(), effect)
+    find_causes(&*runner.replanned(plan.clone()), plan, &RunIndex::from_trace(run.session.trace()), effect)
 }
 
 fn positions(run: &RecordedRun, named: &[NeededFault], all: &[Removable]) -> Named {

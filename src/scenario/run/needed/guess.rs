@@ -1,18 +1,19 @@
 //! Guesses the causes of a violation from its trace alone, for runs that cannot be repeated.
 
-use pessimist_explain::{Causes, Certainty, NeededFault, bearing_faults};
+use pessimist_explain::{Causes, Certainty, NeededFault, RunIndex, bearing_faults};
 use pessimist_node::{EventId, Fault, LossReason, SharedSort};
 use pessimist_trace::{EventKind, FaultRecord, Trace};
 
 /// Returns the faults that are near a violation at `event`: those that affected the event, the one that has lost the first message which
 /// a blamed operation has caused, and the last crash since the first blamed event of a node that has led to the violation.
-pub fn guess_causes(trace: &Trace, culprits: &[EventId], event: EventId) -> Causes {
+pub fn guess_causes(run: &RunIndex, culprits: &[EventId], event: EventId) -> Causes {
+    let trace = run.trace;
     if trace.faults().is_empty() {
         return Causes::default();
     }
     let first = culprits.iter().copied().min().unwrap_or(event);
     let loss = first_loss(trace, culprits, first, event);
-    let mut needed = bearing_faults(trace, event);
+    let mut needed = bearing_faults(run, event);
     let chain = std::iter::successors(Some(event), |it| trace.record(*it).cause());
     let nodes: Vec<_> = chain.filter_map(|it| trace.node(it)).collect();
     let crash = trace.faults().iter().rfind(|record| {

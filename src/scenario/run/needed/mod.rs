@@ -21,7 +21,7 @@ use super::work::Work;
 use outcome::{Broken, Outcome};
 use parts::Part;
 use pessimist_check::{Claim, Judge, Property, Violation, deciders, definition_of};
-use pessimist_explain::{Blame, Causes, Certainty, NeededFault, bearing_faults};
+use pessimist_explain::{Blame, Causes, Certainty, NeededFault, RunIndex, bearing_faults};
 use pessimist_kernel::{Plan, Trigger};
 use pessimist_node::{EventId, Fact, Fault};
 use pessimist_trace::Trace;
@@ -62,23 +62,26 @@ pub enum Effect {
 /// faults that can have influenced the outcome according to the trace. Returns `None` if nothing can be left out,
 /// because rules refer to events by their numbers.
 pub fn needed_faults(runner: &dyn Runner, plan: &Plan, trace: &Trace, effect: Effect) -> Option<Vec<NeededFault>> {
-    find_causes(runner, plan, trace, effect).map(Causes::into_faults)
+    find_causes(runner, plan, &RunIndex::from_trace(trace), effect).map(Causes::into_faults)
 }
 
 /// Like [`needed_faults`], but also returns the messages that matter, and how certain the result is.
-pub fn find_causes(runner: &dyn Runner, plan: &Plan, trace: &Trace, effect: Effect) -> Option<Causes> {
+pub fn find_causes(runner: &dyn Runner, plan: &Plan, run: &RunIndex, effect: Effect) -> Option<Causes> {
     if names_events(plan) {
         return None;
     }
+
+    let trace = run.trace;
     let outcome = match effect {
         Effect::Told(event) => Outcome::Told(event),
         Effect::Elected(event) => Outcome::Elected(event),
         Effect::Broken(property, event) => match violation_at(runner, plan, trace, property, event) {
             Some(broken) => Outcome::Broken(Box::new(broken)),
-            None => return Some(guess(trace, event)),
+            None => return Some(guess(run, event)),
         },
     };
-    Some(search(runner, plan, trace, &outcome, &Work::default()))
+    let found = search(runner, plan, trace, &outcome, &Work::default());
+    Some(found.unwrap_or_else(|| guess(run, outcome.event())))
 }
 
 /// The violations of a run, which the explanations of all its events share.
@@ -162,10 +165,10 @@ pub(super) fn causes_behind(
     };
     match &outcome {
         Outcome::Broken(broken) if names_events(plan) => {
-            Some(guess::guess_causes(trace, &broken.violation.culprits, event))
+            Some(guess::guess_causes(&RunIndex::from_trace(trace), &broken.violation.culprits, event))
         }
         _ if names_events(plan) => None,
-        _ => Some(search(runner, plan, trace, &outcome, work)),
+        _ => Some(search_or_guess(runner, plan, trace, &outcome, work)),
     }
 }
 
@@ -177,7 +180,8 @@ pub(super) fn causes_of_false(
     (event, claim): (EventId, &Claim),
     work: &Work,
 ) -> Option<Causes> {
-    (!names_events(plan)).then(|| search(runner, plan, trace, &Outcome::False(event, Box::new(claim.clone())), work))
+    (!names_events(plan))
+        .then(|| search_or_guess(runner, plan, trace, &Outcome::False(event, Box::new(claim.clone())), work))
 }
 
 /// Returns whether rules refer to events by their numbers, which change if a fault is left out.
@@ -206,23 +210,25 @@ fn most_events(runner: &dyn Runner) -> usize {
     if runner.starts_processes() { RECORDED_EVENTS } else { EVENTS }
 }
 
-fn guess(trace: &Trace, event: EventId) -> Causes {
-    Causes { needed: bearing_faults(trace, event), certainty: Certainty::Guessed, ..Causes::default() }
+fn guess(run: &RunIndex, event: EventId) -> Causes {
+    Causes { needed: bearing_faults(run, event), certainty: Certainty::Guessed, ..Causes::default() }
 }
 
-fn search(runner: &dyn Runner, plan: &Plan, trace: &Trace, outcome: &Outcome, work: &Work) -> Causes {
+fn search_or_guess(runner: &dyn Runner, plan: &Plan, trace: &Trace, outcome: &Outcome, work: &Work) -> Causes {
+    search(runner, plan, trace, outcome, work).unwrap_or_else(|| guess(&RunIndex::from_trace(trace), outcome.event()))
+}
+
+/// Repeats the run without its faults. Returns `None` if it is too long for that, or if the repetitions show no cause.
+fn search(runner: &dyn Runner, plan: &Plan, trace: &Trace, outcome: &Outcome, work: &Work) -> Option<Causes> {
     let budget = if matches!(outcome, Outcome::Broken(_)) { most_events(runner) } else { RECORDED_EVENTS };
     if plan.schedule.is_some() {
-        let causes = schedule::search(runner, plan, trace, outcome, budget, work);
-        return causes.unwrap_or_else(|| guess(trace, outcome.event()));
+        return schedule::search(runner, plan, trace, outcome, budget, work);
     }
-    let Some((trials, parts)) = Trials::new(runner, plan, trace, outcome, budget, work) else {
-        return guess(trace, outcome.event());
-    };
+    let (trials, parts) = Trials::new(runner, plan, trace, outcome, budget, work)?;
     let all: Vec<&Part> = parts.iter().collect();
     if all.is_empty() || trials.happens_without_faults(&all) {
         let certainty = if all.is_empty() { Certainty::Verified } else { Certainty::NeedsNone };
-        return Causes { messages: messages::silent_writes(&trials), certainty, ..Causes::default() };
+        return Some(Causes { messages: messages::silent_writes(&trials), certainty, ..Causes::default() });
     }
     let (mut needed, mut untried) = (Vec::new(), 0);
     find_needed(&trials, &all, &mut needed, &mut untried);
@@ -231,7 +237,7 @@ fn search(runner: &dyn Runner, plan: &Plan, trace: &Trace, outcome: &Outcome, wo
     let replaceable =
         if untried == 0 || needed.is_empty() { find_replaceable(&trials, &all, &needed) } else { Vec::new() };
     if needed.is_empty() && replaceable.is_empty() {
-        return guess(trace, outcome.event());
+        return None;
     }
     let messages = losses.iter().map(|(_, lost)| *lost).chain(messages::silent_writes(&trials)).collect();
     // A rule that drops many messages is named by the drop that matters.
@@ -247,7 +253,7 @@ fn search(runner: &dyn Runner, plan: &Plan, trace: &Trace, outcome: &Outcome, wo
         0 => Certainty::Verified,
         untried => Certainty::Untried(untried),
     };
-    Causes { needed: faults(&needed), replaceable: faults(&replaceable), messages, certainty }
+    Some(Causes { needed: faults(&needed), replaceable: faults(&replaceable), messages, certainty })
 }
 
 /// Adds the parts without which the outcome does not happen, the latest first, and counts those for which no run is left.
