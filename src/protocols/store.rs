@@ -4,6 +4,7 @@ use super::words;
 use pessimist_node::{Datum, Fact, Key, Log, Op, Outcome};
 use serde::{Serialize, Serializer};
 use std::collections::{BTreeMap, BTreeSet};
+use std::iter::Peekable;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(transparent)]
@@ -39,6 +40,22 @@ impl Serialize for Held {
 pub const DONE: Outcome = Outcome::Ok(Datum::Absent);
 
 impl Store {
+    /// Returns the store after these operations. Consecutive appends to one list are made at once, so a long log takes little time.
+    pub(crate) fn from_operations<'a>(ops: impl Iterator<Item = &'a Op>) -> Store {
+        let mut store = Store::default();
+        let mut ops = ops.peekable();
+        while let Some(op) = ops.next() {
+            store.execute(op);
+
+            if let Op::Append(key, _) = op
+                && let Some(Held::List(items)) = store.0.get_mut(key)
+            {
+                items.extend(std::iter::from_fn(|| take_append(&mut ops, key)));
+            }
+        }
+        store
+    }
+
     pub fn get(&self, key: &Key) -> Datum {
         self.0.get(key).map(Held::datum).unwrap_or_default()
     }
@@ -70,8 +87,8 @@ impl Store {
     /// Returns the keys whose values differ between two stores, except for keys that hold a list in either store.
     pub fn differing(&self, other: &Store) -> BTreeSet<Key> {
         let differs = |key: &&Key| self.0.get(*key) != other.0.get(*key);
-        let keys = self.0.keys().chain(other.0.keys()).filter(differs);
-        keys.filter(|key| !self.holds_list(key) && !other.holds_list(key)).cloned().collect()
+        let keys = self.0.keys().chain(other.0.keys());
+        keys.filter(|key| !self.holds_list(key) && !other.holds_list(key)).filter(differs).cloned().collect()
     }
 
     fn holds_list(&self, key: &Key) -> bool {
@@ -127,6 +144,36 @@ impl Store {
                 Datum::Int(_) | Datum::Text(_) => Outcome::Failed,
             },
             Op::Cas { .. } | Op::Acquire(_) | Op::Release(_) | Op::Broadcast(_) | Op::Do(..) => Outcome::Failed,
+        }
+    }
+}
+
+/// Takes the next operation if it appends to this key, and returns its value.
+fn take_append<'a>(ops: &mut Peekable<impl Iterator<Item = &'a Op>>, wanted: &Key) -> Option<Datum> {
+    match *ops.peek()? {
+        Op::Append(key, value) if key == wanted => {
+            ops.next();
+            Some(value.clone())
+        }
+        _ => None,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_rebuilt_store_equals_one_that_has_executed_each_operation() {
+        let append = |key: &str, value| Op::Append(key.into(), Datum::Int(value));
+        let mut ops: Vec<Op> = (0..70).map(|value| append("a", value)).collect();
+        ops.extend([append("b", 1), append("a", 2), Op::Take("a".into()), append("a", 3)]);
+        ops.extend([Op::Put("b".into(), Datum::Int(4)), append("b", 5), append("b", 6)]);
+
+        let mut store = Store::default();
+        for (index, op) in ops.iter().enumerate() {
+            store.execute(op);
+            assert_eq!(Store::from_operations(ops[..=index].iter()), store);
         }
     }
 }

@@ -261,10 +261,8 @@ impl Database {
     fn take_back(&mut self, ctx: &mut Ctx, first: Index) {
         let kept = (first as usize - 1).min(self.outcomes.len());
         self.outcomes.truncate(kept);
-        let before = std::mem::take(&mut self.store);
-        self.kept.log.iter().take(kept).for_each(|entry| {
-            self.store.execute(&entry.op);
-        });
+        let rebuilt = Store::from_operations(self.kept.log.iter().take(kept).map(|entry| &entry.op));
+        let before = std::mem::replace(&mut self.store, rebuilt);
         self.store.differing(&before).iter().for_each(|key| ctx.observe(self.store.stored(key)));
     }
 
