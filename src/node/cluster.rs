@@ -169,6 +169,7 @@ impl Cluster {
     }
 
     /// Returns the node at a position, counted from 0. Panics if there is none.
+    #[inline]
     pub fn id(&self, index: usize) -> NodeId {
         self.0.ids[index]
     }

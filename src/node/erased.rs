@@ -266,7 +266,8 @@ impl Default for ErasedDisk {
 
 /// Returns a value for a change, and copies it first if it is shared: `Arc::make_mut` for a value of unknown type.
 fn unshared<T: ?Sized>(shared: &mut Arc<T>, copy: fn(&T) -> Arc<T>) -> &mut T {
-    if Arc::get_mut(shared).is_none() {
+    // There are no weak pointers, so the count decides. It costs less than a second `get_mut`.
+    if Arc::strong_count(shared) > 1 {
         *shared = copy(shared);
     }
     Arc::get_mut(shared).expect("a new copy is not shared")

@@ -73,6 +73,7 @@ impl<'a> Wire<'a> {
         print
     }
 
+    #[inline]
     fn put<T: Serialize + ?Sized>(&mut self, value: &T) -> Written {
         if self.renaming.is_some() {
             self.is_set = is_set(type_name::<T>());
@@ -91,6 +92,7 @@ impl<'a> Wire<'a> {
     }
 
     /// Adds a whole number of either sign. Small ones are short: 0, -1, 1, -2 become 0, 1, 2, 3.
+    #[inline]
     pub fn signed(&mut self, number: i64) {
         self.number(((number << 1) ^ (number >> 63)) as u64);
     }
@@ -221,6 +223,7 @@ impl<'o, 'a> Serializer for &'o mut Wire<'a> {
         Ok(())
     }
 
+    #[inline]
     fn serialize_u16(self, value: u16) -> Written {
         let renaming = self.renaming.filter(|_| std::mem::take(&mut self.is_node));
         self.number(renaming.map_or(value, |renaming| renaming[usize::from(value)]).into());
@@ -241,6 +244,7 @@ impl<'o, 'a> Serializer for &'o mut Wire<'a> {
         self.serialize_str(letter.encode_utf8(&mut [0; 4]))
     }
 
+    #[inline]
     fn serialize_str(self, text: &str) -> Written {
         self.serialize_bytes(text.as_bytes())
     }
@@ -268,10 +272,12 @@ impl<'o, 'a> Serializer for &'o mut Wire<'a> {
         Ok(())
     }
 
+    #[inline]
     fn serialize_unit_variant(self, _: &'static str, index: u32, _: &'static str) -> Written {
         self.serialize_u32(index)
     }
 
+    #[inline]
     fn serialize_newtype_struct<T: Serialize + ?Sized>(self, name: &'static str, value: &T) -> Written {
         self.is_node = name == "NodeId";
         // The values of a program in another language have no fixed type, so they name it in a tag.
@@ -281,6 +287,7 @@ impl<'o, 'a> Serializer for &'o mut Wire<'a> {
         self.put(value)
     }
 
+    #[inline]
     fn serialize_newtype_variant<T: Serialize + ?Sized>(
         self,
         _: &'static str,
@@ -305,6 +312,7 @@ impl<'o, 'a> Serializer for &'o mut Wire<'a> {
         Ok(self)
     }
 
+    #[inline]
     fn serialize_tuple_variant(self, _: &'static str, index: u32, _: &'static str, _: usize) -> Written<Self> {
         self.number(index.into());
         Ok(self)
@@ -318,6 +326,7 @@ impl<'o, 'a> Serializer for &'o mut Wire<'a> {
         Ok(self)
     }
 
+    #[inline]
     fn serialize_struct_variant(self, _: &'static str, index: u32, _: &'static str, _: usize) -> Written<Self> {
         self.number(index.into());
         Ok(self)

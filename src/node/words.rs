@@ -96,7 +96,7 @@ impl Words {
         op: &Op,
         part: fn(&OperationWords) -> &Option<String>,
     ) -> Option<&str> {
-        if self.operations.is_empty() {
+        if self.operations.values().all(|words| part(words).is_none()) {
             return None;
         }
         let kind = operation_kind(op);

@@ -58,10 +58,13 @@ impl Digest {
         self.hash_much();
     }
 
+    #[inline]
     fn hash_much(&mut self) {
         if self.rest.bytes.len() >= AT_ONCE {
-            self.hasher.update(&self.rest.bytes);
-            self.rest.bytes.clear();
+            // Blake3 hashes several parts side by side only if they are aligned, so the remainder waits.
+            let whole = self.rest.bytes.len() / AT_ONCE * AT_ONCE;
+            self.hasher.update(&self.rest.bytes[..whole]);
+            self.rest.bytes.drain(..whole);
         }
     }
 

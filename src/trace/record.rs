@@ -203,6 +203,7 @@ impl Trace {
     }
 
     /// Returns an event's record. Panics if there is no such event.
+    #[inline]
     pub fn record(&self, id: EventId) -> &Record {
         &self.records[id.0 as usize]
     }
@@ -213,15 +214,18 @@ impl Trace {
     }
 
     /// Returns the node at which an event happened; `None` for events of the network.
+    #[inline]
     pub fn node(&self, id: EventId) -> Option<NodeId> {
         self.node_at(self.record(id).node)
     }
 
     /// Returns the other node of a message: the receiver for a send, the sender for a delivery or a loss.
+    #[inline]
     pub fn peer(&self, id: EventId) -> Option<NodeId> {
         self.node_at(self.record(id).peer)
     }
 
+    #[inline]
     fn node_at(&self, index: u16) -> Option<NodeId> {
         (index != NOWHERE).then(|| self.cluster.id(usize::from(index)))
     }
@@ -236,6 +240,7 @@ impl Trace {
         self.names.get(usize::from(self.record(id).name)).copied().unwrap_or("")
     }
 
+    #[inline]
     pub fn fact(&self, id: EventId) -> Option<&Fact> {
         self.detail(id, EventKind::Fact).map(|index| &self.facts[index])
     }
@@ -264,6 +269,7 @@ impl Trace {
         (record.kind == EventKind::Send && record.detail != NONE).then_some(EventId(record.detail))
     }
 
+    #[inline]
     fn detail(&self, id: EventId, kind: EventKind) -> Option<usize> {
         let record = self.record(id);
         (record.kind == kind).then_some(record.detail as usize)
@@ -290,7 +296,10 @@ impl Trace {
 
     /// Returns all facts with their events and nodes, in order.
     pub fn facts(&self) -> impl Iterator<Item = (EventId, NodeId, &Fact)> {
-        self.ids().filter_map(|id| Some((id, self.node(id)?, self.fact(id)?)))
+        self.ids().filter_map(|id| {
+            let fact = self.fact(id)?;
+            Some((id, self.node(id)?, fact))
+        })
     }
 
     /// Returns the events of a node, in order.

@@ -158,7 +158,12 @@ impl Steps {
         if self.last.at <= at {
             return Some(self.last);
         }
-        let after = self.blocks.partition_point(|block| block.first.at <= at);
+
+        // Otherwise it is mostly about a recent one, which needs no search.
+        let after = match self.blocks.last() {
+            Some(last) if last.first.at <= at => self.blocks.len(),
+            _ => self.blocks.partition_point(|block| block.first.at <= at),
+        };
         self.block(after.checked_sub(1)?).take_while(|step| step.at <= at).last()
     }
 

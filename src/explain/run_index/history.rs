@@ -98,6 +98,9 @@ impl History {
         let mut statuses: Vec<Vec<StatusChange>> = vec![Vec::new(); trace.cluster().len()];
         let mut ends = Vec::new();
         for event in trace.ids() {
+            if !matches!(trace.record(event).kind(), EventKind::Fault | EventKind::Boot | EventKind::Fact) {
+                continue;
+            }
             if let Some(Fact::Returned { operation, .. } | Fact::TimedOut { operation }) = trace.fact(event) {
                 ends.push((*operation, event));
             } else if let Some(transition) = Transition::from_event(trace, event)
