@@ -18,7 +18,7 @@
 //   needs, `record.rs` and `earlier.rs` for a regrading, `adjustments.rs` for corrections, `lateness.rs` and
 //   `platform_grades.rs` for what the roster adds, `cases.rs` for diagnoses, and `parts.rs` for `--partition` and
 //   `merge`. `src/cli/files/locked_folder.rs` replaces the files
-// - a run is stuck: `course/lab/stalls.rs`, `scenario/run/stalls.rs`, `explain/stuck.rs`
+// - a run is stuck: `course/lab/stalls.rs`, `scenario/run/stalls.rs`, `explain/stuck/mod.rs`
 
 mod assignment_folder;
 pub mod assignments;

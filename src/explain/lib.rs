@@ -36,7 +36,7 @@ pub use story::{
     StoryInput, Subject, UNCHECKED_HEAD, UNJUDGED_HEAD, VERDICT_HEADS, is_same_answer, narrate, scenes, tell,
     tell_asking,
 };
-pub use stuck::{Ending, Stall, waiting_call};
+pub use stuck::{ENDS, Ending, Stall, waiting_call};
 pub use why::{
     AGES, Absence, Blame, CausalStep, Causes, Certainty, IDENTIFIERS, NeededFault, ORIGIN, Past, RESULTS, Replayer,
     Report, Row, STEPS, Spread, TOLD, Violation, Wanted, bearing_faults, chart, explain_violation, is_answer,

@@ -84,8 +84,8 @@ pub use run::session::{Countdown, Flight, Follower, Inside, Moment, NodePicture,
 pub use run::simulated_session::Run;
 pub use run::skipped::{describe_skip, skip_notes};
 pub use run::stalls::{
-    Locator, Waiting, claimed_label, deciding_step, describe_recorded_stall, describe_stall, lacks_progress,
-    missed_between, stall_lines, waiting_for,
+    Locator, Waiting, add_code_and_timers, claimed_label, deciding_step, describe_recorded_stall, describe_stall,
+    lacks_progress, missed_between, stall_lines, waiting_for,
 };
 pub use run::states::NodeState;
 pub use run::steered::{Arrival, SteeredRun, Stepped};

@@ -14,7 +14,7 @@ use pessimist_explain::{
 use pessimist_node::EventId;
 use pessimist_report::diagram::Drawing;
 use pessimist_report::shown_violations;
-use pessimist_scenario::{Locator, RecordedRun, Waiting, describe_stall};
+use pessimist_scenario::{Locator, RecordedRun, add_code_and_timers};
 use pessimist_trace::{COLUMNS, Lines, Trace, wrap};
 use serde_json::json;
 use std::io::IsTerminal;
@@ -159,14 +159,13 @@ pub fn why_not(invocation: &Invocation, why: &WhyNot) -> Result<Exit, CliError> 
         None => trace.ids().next_back().ok_or_else(|| CliError::usage("nothing happens in this run"))?,
     };
     let wanted = Wanted::parse_at(&why.what, trace, at).map_err(CliError::usage)?;
-    let absence = absence(trace, &wanted, at);
-    let mut lines = why_not_lines(trace, &wanted, at, &absence);
-    if let (Wanted::Returned(call), None) = (&wanted, absence.happened) {
+    let mut absence = absence(trace, &wanted, at);
+    if let Wanted::Returned(_) = wanted {
         let place: Locator = |session, event| session.locate(event)?.describe();
-        let stall = describe_stall(opened.session.as_mut(), Waiting::Call(*call), at, Some(place));
-        lines.extend((!stall.is_empty()).then(|| "WHERE IT IS STUCK".to_owned()));
-        lines.extend(stall.iter().map(|line| format!("  {line}")));
+        add_code_and_timers(opened.session.as_mut(), &mut absence.found, at, Some(place));
     }
+
+    let mut lines = why_not_lines(opened.session.trace(), &wanted, at, &absence);
     if let Some(next) = &absence.ask {
         let words = next.words(opened.session.trace());
         let words: Vec<&str> = words.split(' ').chain(["--at"]).collect();

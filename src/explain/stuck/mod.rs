@@ -1,15 +1,21 @@
 //! Explains why nothing more happens. It follows everything that a call has caused to where each thread ends, and knows no protocol.
+//!
+//! Stories, failed tests and `why-not returned` all show this account.
 
 mod call;
+mod threads;
 
 pub use call::waiting_call;
 
 use crate::lists::{distinct, sorted_distinct};
 use crate::run_index::History;
+use crate::why::{Row, origin};
 use crate::words::listed;
 use pessimist_node::{EventId, Fact, NodeId, SharedSort, SortedMap, SortedSet};
 use pessimist_trace::{EventKind, OperationRecord, Trace, event_text, grouped, node_text, nodes_text};
 
+/// The head of a row that tells an ending.
+pub const ENDS: &str = "ends";
 /// Maximum number of endings that are told. Our choice.
 const MOST_TOLD: usize = 5;
 /// Minimum number of times that a step happens at one node to count as repeated.
@@ -31,6 +37,8 @@ enum End {
     Lost,
     /// A handler has sent nothing.
     Silent,
+    /// A handler sends something, but only after the last event, for example because it waits for the disk.
+    Unfinished,
     /// A message has neither arrived nor been lost.
     UnderWay,
     /// A handler sends something each time, without an end.
@@ -49,19 +57,40 @@ impl<'a> Stall<'a> {
         Stall { trace, history: History::from_trace(trace), last }
     }
 
-    /// Returns an event and everything that it has caused, in order.
-    pub fn caused_by(&self, root: EventId) -> Vec<EventId> {
-        let mut events = vec![root];
-        for id in (root.0 + 1..=self.last.0).map(EventId) {
-            if self.trace.record(id).cause().is_some_and(|cause| events.binary_search(&cause).is_ok()) {
-                events.push(id);
-            }
+    /// Returns the account of a call without an answer.
+    pub fn account_of(&self, call: &OperationRecord) -> Vec<Row> {
+        let waits = Row::new("waits", Some(call.event), self.describe_call(call));
+        self.account(waits, &self.threads(call), self.cycle(call))
+    }
+
+    /// Returns the account of all events since `first`, for a run in which no call waits. `waiter` names who does.
+    pub fn account_since(&self, first: EventId, waiter: &str) -> Vec<Row> {
+        let since = self.trace.clock(first);
+        let text = format!("{waiter}, for the above; these are the last steps since {}", since.trim());
+        let events: Vec<EventId> = (first.0..=self.last.0).map(EventId).collect();
+        self.account(Row::new("waits", None, text), &events, None)
+    }
+
+    fn account(&self, waits: Row, events: &[EventId], cycle: Option<String>) -> Vec<Row> {
+        let no_step = match waits.event {
+            Some(_) => "the run shows no further step for it",
+            None => "no node takes a further step",
+        };
+        let mut rows = vec![waits];
+
+        let endings = self.endings(events);
+        if endings.is_empty() {
+            rows.push(Row::new(ENDS, None, no_step));
         }
-        events
+        rows.extend(endings.into_iter().map(|ending| Row::new(ENDS, Some(ending.event), ending.words)));
+
+        let remarks = cycle.into_iter().chain(self.absent_nodes());
+        rows.extend(remarks.map(|text| Row::new("nodes", None, text)));
+        rows
     }
 
     /// Describes a call without an answer, and what has become of its client.
-    pub fn describe_call(&self, call: &OperationRecord) -> String {
+    fn describe_call(&self, call: &OperationRecord) -> String {
         let trace = self.trace;
         let end = self.history.end(trace, call.operation.id).filter(|(event, _)| *event <= self.last);
         let fate =
@@ -99,32 +128,36 @@ impl<'a> Stall<'a> {
         match end {
             End::Lost if receiver == self.trace.node(events[0]) => 0,
             End::Lost if !self.is_sent_again(event, events) => 1,
-            End::Silent | End::UnderWay => 2,
+            End::Silent | End::Unfinished | End::UnderWay => 2,
             End::Repeated | End::Lost => 3,
         }
     }
 
-    /// Returns the handlers that have sent a message, at once or after a sync.
-    fn senders(&self, events: &[EventId]) -> SortedSet<EventId> {
+    /// Returns the handlers that send a message, at once or after a sync, each with its first one.
+    fn senders(&self, events: &[EventId]) -> SortedMap<EventId, EventId> {
         let trace = self.trace;
-        let mut senders = SortedSet::new();
+        let mut senders = SortedMap::new();
         let since = events.first().map_or(0, |first| first.0);
-        for send in (since..=self.last.0).map(EventId).filter(|id| trace.record(*id).kind() == EventKind::Send) {
+        for send in (since..trace.len() as u32).map(EventId).filter(|id| trace.record(*id).kind() == EventKind::Send)
+        {
             let handler = trace.handler_of(send);
             // The message may be that of any handler since the sync began.
-            let begun = trace.record(handler).cause().filter(|_| trace.record(handler).kind() == EventKind::SyncDone);
+            let begun = origin(trace, send);
             let earlier = std::iter::successors(Some(handler), |id| trace.previous(*id));
-            senders.extend(earlier.take_while(|id| *id >= begun.unwrap_or(handler)));
+            for sender in earlier.take_while(|id| *id >= begun) {
+                senders.entry(sender).or_insert(send);
+            }
         }
         senders
     }
 
-    fn end_at(&self, id: EventId, senders: &SortedSet<EventId>) -> Option<End> {
+    fn end_at(&self, id: EventId, senders: &SortedMap<EventId, EventId>) -> Option<End> {
         match self.trace.record(id).kind() {
             EventKind::Lost => Some(End::Lost),
             EventKind::Send => self.trace.end_of(id).is_none_or(|end| end > self.last).then_some(End::UnderWay),
             EventKind::Fact | EventKind::Fault | EventKind::SyncDone => None,
-            _ if senders.contains(&id) => Some(End::Repeated),
+            _ if senders.get(&id) > Some(&self.last) => Some(End::Unfinished),
+            _ if senders.contains_key(&id) => Some(End::Repeated),
             // The line of the call says that its client gives up.
             _ if self
                 .trace
@@ -148,6 +181,7 @@ impl<'a> Stall<'a> {
                 format!("{text}, and the handler sends nothing")
             }
             End::Silent => format!("{text}, and sends nothing"),
+            End::Unfinished => format!("{text}, and has sent nothing yet"),
             End::UnderWay => format!("{text}, which has not arrived"),
             End::Repeated => {
                 // One step for each call is no repetition.
@@ -189,7 +223,7 @@ impl<'a> Stall<'a> {
     }
 
     /// Describes nodes that wait for each other: the open call of each ends at the next one, which sends nothing.
-    pub fn cycle(&self, call: &OperationRecord) -> Option<String> {
+    fn cycle(&self, call: &OperationRecord) -> Option<String> {
         let start = self.trace.node(call.event)?;
         let mut ways = vec![vec![start]];
         let mut seen = SortedSet::from([start]);
@@ -220,8 +254,7 @@ impl<'a> Stall<'a> {
         else {
             return Vec::new();
         };
-        let deliveries =
-            self.caused_by(call.event).into_iter().filter(|id| trace.record(*id).kind() == EventKind::Deliver);
+        let deliveries = self.threads(call).into_iter().filter(|id| trace.record(*id).kind() == EventKind::Deliver);
         let unanswered = deliveries.filter(|id| {
             let mut later = std::iter::successors(Some(*id), |id| trace.next(*id)).take_while(|id| *id <= self.last);
             trace.node(*id) != Some(node) && !later.any(|it| crate::events::is_sent_to(trace, it, node))
@@ -230,7 +263,7 @@ impl<'a> Stall<'a> {
     }
 
     /// Describes the nodes that are down or paused, if there are any.
-    pub fn absent_nodes(&self) -> Option<String> {
+    fn absent_nodes(&self) -> Option<String> {
         let parts = self.trace.cluster().ids().filter_map(|node| {
             let status = self.history.status(node, self.last);
             let state = if status.has_crashed() { "down" } else { "paused" };

@@ -3,7 +3,7 @@
 use super::runner::RecordedRun;
 use super::session::Session;
 use pessimist_check::{Claim, Judge, Measure, Miss, deciding_event, miss};
-use pessimist_explain::{Stall, headed, waiting_call};
+use pessimist_explain::{ENDS, Row, Stall, headed, waiting_call};
 use pessimist_node::{EventId, Fault, NodeId, OperationId, SimTime, SortedMap};
 use pessimist_trace::{COLUMNS, Trace, nodes_text, plain, wrap};
 
@@ -76,7 +76,7 @@ pub fn deciding_step(trace: &Trace, judge: &Judge, claim: &Claim, end: SimTime) 
         waiting_call(trace, that.label()).filter(|call| that.label().is_some() || is_pending(call.operation.id));
     let stuck = call.and_then(|call| {
         let stall = Stall::new(trace, trace.ids().next_back()?);
-        stall.endings(&stall.caused_by(call.event)).iter().map(|ending| ending.event).max()
+        stall.endings(&stall.threads(call)).iter().map(|ending| ending.event).max()
     });
 
     let mut faults = trace.faults().iter().filter(|it| !it.ends && !it.fault.mends() && it.fault != Fault::Mark);
@@ -101,59 +101,47 @@ pub fn describe_stall(
     last: EventId,
     place: Option<Locator>,
 ) -> Vec<String> {
-    let mut lines = Vec::new();
-    for Row { head, mut text, step } in rows(session.trace(), waiting, last, "the test") {
-        if let Some((place, step)) = place.zip(step) {
-            text.extend(place(session, step).map(|place| format!("; in {place}")));
-        }
-        lines.extend(stall_lines(head, &text));
-    }
-
-    if !lines.is_empty() {
-        lines.extend(timers(session, last).iter().flat_map(|timers| stall_lines("timers", timers)));
-    }
-    lines
+    let mut rows = account(session.trace(), waiting, last, "the test");
+    add_code_and_timers(session, &mut rows, last, place);
+    rows.iter().flat_map(row_lines).collect()
 }
 
 /// Like [`describe_stall`], from the trace alone, which has neither timers nor lines of code.
 pub fn describe_recorded_stall(trace: &Trace, waiting: Waiting, last: EventId) -> Vec<String> {
-    rows(trace, waiting, last, "the scenario").iter().flat_map(|row| stall_lines(row.head, &row.text)).collect()
+    account(trace, waiting, last, "the scenario").iter().flat_map(row_lines).collect()
 }
 
-/// A sentence of the report.
-struct Row {
-    head: &'static str,
-    text: String,
-    /// The step in which a thread ends.
-    step: Option<EventId>,
+/// If the rows are the account of a stall, adds what only a session knows: the code in which each thread ends, and the timers.
+pub fn add_code_and_timers(session: &mut dyn Session, rows: &mut Vec<Row>, last: EventId, place: Option<Locator>) {
+    if rows.iter().all(|row| row.head != ENDS) {
+        return;
+    }
+
+    for row in rows.iter_mut().filter(|row| row.head == ENDS) {
+        if let Some((place, step)) = place.zip(row.event) {
+            row.text.extend(place(session, step).map(|place| format!("; in {place}")));
+        }
+    }
+    rows.extend(timers(session, last).map(|text| Row { head: "timers".to_owned(), event: None, text }));
 }
 
-/// Returns the sentences of the report. `waiter` names who waits if no call does.
-fn rows(trace: &Trace, waiting: Waiting, last: EventId, waiter: &str) -> Vec<Row> {
+/// Returns the rows of the report. `waiter` names who waits if no call does.
+fn account(trace: &Trace, waiting: Waiting, last: EventId, waiter: &str) -> Vec<Row> {
     let stall = Stall::new(trace, last);
-    let (first, events, cycle) = match waiting {
+    match waiting {
         Waiting::Call(id) => {
-            let Some(call) = trace.operation_by_id(id).filter(|call| call.event <= last) else { return Vec::new() };
-            (format!("{} {}", call.event, stall.describe_call(call)), stall.caused_by(call.event), stall.cycle(call))
+            let call = trace.operation_by_id(id).filter(|call| call.event <= last);
+            call.map(|call| stall.account_of(call)).unwrap_or_default()
         }
-        Waiting::Since(event) => {
-            let text =
-                format!("{waiter}, for the above; these are the last steps since {}", trace.clock(event).trim());
-            (text, (event.0..=last.0).map(EventId).collect(), None)
-        }
-    };
-    let endings = stall.endings(&events);
-    let remarks = [cycle, stall.absent_nodes()];
+        Waiting::Since(first) => stall.account_since(first, waiter),
+    }
+}
 
-    let mut rows = vec![Row { head: "waits", text: first, step: None }];
-    if endings.is_empty() {
-        rows.push(Row { head: "ends", text: "no node takes a further step".to_owned(), step: None });
+fn row_lines(row: &Row) -> Vec<String> {
+    match row.event {
+        Some(event) => stall_lines(&row.head, &format!("{event} {}", row.text)),
+        None => stall_lines(&row.head, &row.text),
     }
-    for ending in endings {
-        rows.push(Row { head: "ends", text: format!("{} {}", ending.event, ending.words), step: Some(ending.event) });
-    }
-    rows.extend(remarks.into_iter().flatten().map(|text| Row { head: "nodes", text, step: None }));
-    rows
 }
 
 /// Describes the timers that are set; `None` if the states of nodes are not known, as in a recorded trace.

@@ -10,15 +10,15 @@ mod condition;
 mod delivered;
 mod leader;
 mod needs;
-mod obstacles;
+mod queue;
+mod remedies;
 mod returned;
 mod spread;
-mod trail;
 mod votes;
 
 use super::{Explainer, wrapped};
 use crate::conditions::condition_in;
-use crate::events::is_sent_to;
+use crate::events::{is_sent_to, next_fault};
 use crate::run_index::RunIndex;
 use barriers::ClosedLinks;
 use pessimist_condition::Condition;
@@ -127,13 +127,19 @@ pub struct Row {
     pub text: String,
 }
 
+impl Row {
+    pub(crate) fn new(head: &str, event: Option<EventId>, text: impl Into<String>) -> Self {
+        Row { head: head.to_owned(), event, text: text.into() }
+    }
+}
+
 impl Absence {
     fn has(event: EventId) -> Self {
         Absence { happened: Some(event), ..Absence::default() }
     }
 
     fn say(&mut self, head: &str, event: Option<EventId>, text: impl Into<String>) {
-        self.found.push(Row { head: head.to_owned(), event, text: text.into() });
+        self.found.push(Row::new(head, event, text));
     }
 }
 
@@ -231,6 +237,10 @@ impl Asker<'_> {
     /// Returns the crash or pause of a node that is still in effect.
     fn silent_since(&self, node: NodeId) -> Option<EventId> {
         self.run.history.status(node, self.at).silent_since
+    }
+
+    fn crash_after(&self, node: NodeId, event: EventId) -> Option<EventId> {
+        next_fault(self.trace, event, |record| record.fault == Fault::Crash(node)).filter(|crash| *crash <= self.at)
     }
 
     /// Describes why a node is silent: `n4 crashed in e690`, `n4 has been paused since e690`.

@@ -1,14 +1,12 @@
-//! Explains why a client does not know the outcome of its operation: what happened to its requests, to the messages that followed from them and
-//! to the replies, and where the operation stands.
+//! Explains why a client does not know the outcome of its operation. [`Stall`] tells where it is stuck; this adds how far it has got.
 
 use super::needs::Needs;
-use super::trail::Trail;
-use super::{Absence, Asker, MessageStatus, Wanted};
-use crate::events::is_sent_to;
-use crate::why::Explainer;
+use super::{Absence, Asker, Row, Wanted};
+use crate::lists::sorted_distinct;
+use crate::stuck::Stall;
 use crate::words::shortened;
-use pessimist_node::{EventId, Fact, NodeId, OperationId, SharedSort, SortedSet};
-use pessimist_trace::{EventKind, OperationRecord, Trace, count_of, event_text, operation_name, operation_words};
+use pessimist_node::{EventId, Fact, NodeId, OperationId, SortedMap, SortedSet};
+use pessimist_trace::{EventKind, OperationRecord, Trace, event_text, operation_name, operation_words};
 
 /// Finds an operation by its label, its description or its short form. If several match, returns the last one that has begun and has no reply at the event `at`.
 pub(super) fn find(trace: &Trace, text: &str, at: EventId) -> Result<OperationId, String> {
@@ -41,29 +39,24 @@ pub(super) fn find(trace: &Trace, text: &str, at: EventId) -> Result<OperationId
     Err(format!("expected an operation of this run, found {text:?}\n{accepted}"))
 }
 
-/// Maximum number of requests in an answer.
-const REQUESTS: usize = 4;
-/// Maximum number of other messages in an answer.
-const MESSAGES: usize = 6;
-/// Maximum number of facts in an answer. Of the facts of a node, only the last two are listed.
-const FACTS: usize = 6;
+/// Maximum number of facts in an answer. Our choice.
+const FACTS: usize = 4;
 
 /// An operation that has not returned.
 pub(super) struct Open {
     pub id: OperationId,
     pub client: NodeId,
-    /// The event in which the client received it.
-    pub asked: EventId,
-    pub trail: Trail,
-    /// The sends of the client's requests.
-    pub requests: Vec<EventId>,
+    /// The events that follow from it, in order.
+    pub threads: Vec<EventId>,
+    /// The last message that its client has sent for it.
+    pub request: Option<EventId>,
 }
 
 impl Asker<'_> {
     pub(super) fn returned(&self, id: OperationId) -> Absence {
         let (trace, mut absence) = (self.trace, Absence::default());
         let record = trace.operation_by_id(id).filter(|record| record.event <= self.at);
-        let Some(asked) = record.map(|record| record.event) else {
+        let Some(call) = record else {
             absence.say("asked", None, "no client has been asked for it yet");
             absence.takes = "that a client is asked for it.".to_owned();
             return absence;
@@ -72,85 +65,40 @@ impl Asker<'_> {
         if let Some(event) = returned.filter(|event| *event <= self.at) {
             return Absence::has(event);
         }
-        let client = trace.node(asked).expect("an operation is given to a node");
-        let trail = Trail::new(trace, id, asked, self.at);
-        let open = Open { id, client, asked, requests: self.requests(id, client, &trail), trail };
-        absence.say(self.name(client), Some(asked), format!("is asked for it at {}", trace.clock(asked)));
+        let client = trace.node(call.event).expect("an operation is given to a node");
         if let Some(event) = returned.filter(|event| trace.handler_of(*event) <= self.at) {
+            absence.say("waits", Some(call.event), event_text(trace, call.event));
             absence.takes =
                 format!("Nothing more: {} learns the outcome in this same step, in {event}.", self.name(client));
             return absence;
         }
-        let skipped = open.requests.len().saturating_sub(REQUESTS);
-        if skipped > 0 {
-            absence.say(self.name(client), None, format!("{} not listed", count_of(skipped, "earlier request")));
-        }
-        let listed = absence.found.len();
-        for &send in &open.requests[skipped..] {
-            self.message(send, 0, &mut absence);
-        }
-        self.further_messages(&open, &mut absence);
-        self.facts(&open, &mut absence);
-        absence.found[listed..].shared_sort_by_key(|row| row.event);
-        let needs = self.obstacles(&open, &mut absence);
+
+        let stall = Stall::new(trace, self.at);
+        let threads = stall.threads(call);
+        let is_request =
+            |id: &EventId| trace.record(*id).kind() == EventKind::Send && trace.node(*id) == Some(client);
+        let open = Open { id, client, request: threads.iter().copied().rfind(is_request), threads };
+
+        absence.found = stall.account_of(call);
+        absence.found.splice(1..1, self.last_facts(&open));
+        let needs = self.remedies(&open, &mut absence);
         self.effect(&open, needs, &mut absence);
         absence
     }
 
-    /// Returns a client's requests: the messages that follow its `Asked` facts or, if there are none, its messages on the trail of the kind that
-    /// it sent first.
-    fn requests(&self, id: OperationId, client: NodeId, trail: &Trail) -> Vec<EventId> {
-        let trace = self.trace;
-        let declared = Explainer::new(&self.run).attempts(id).into_iter().map(|attempt| attempt.send);
-        let declared: Vec<EventId> =
-            declared.filter(|send| *send <= self.at && trace.node(*send) == Some(client)).collect();
-        if !declared.is_empty() {
-            return declared;
-        }
-        let is_own = |id: &EventId| trace.record(*id).kind() == EventKind::Send && trace.node(*id) == Some(client);
-        let first = trail.events().find(is_own).map(|send| trace.name(send));
-        trail.events().filter(|id| is_own(id) && Some(trace.name(*id)) == first).collect()
-    }
-
-    /// Adds a message with its fate. `earlier` is the number of like messages that it stands for.
-    fn message(&self, send: EventId, earlier: usize, absence: &mut Absence) {
-        let Some(receiver) = self.trace.peer(send) else { return };
-        let like = if earlier > 0 { format!("; {earlier} like it before") } else { String::new() };
-        absence.say(self.name(receiver), Some(send), self.fate_words(send) + &like);
-    }
-
-    /// Adds the other messages of the trail, of each kind on each link the last one. If they are too many, prefers those to the client, then those
-    /// that have not arrived, then the early ones.
-    fn further_messages(&self, open: &Open, absence: &mut Absence) {
-        let mut groups = open.trail.messages(self.trace);
-        groups.iter_mut().for_each(|sends| sends.retain(|send| !open.requests.contains(send)));
-        let mut last: Vec<(EventId, usize)> =
-            groups.iter().filter_map(|it| Some((*it.last()?, it.len() - 1))).collect();
-        last.shared_sort_by_key(|(send, _)| {
-            (!is_sent_to(self.trace, *send, open.client), matches!(self.status_of(*send), MessageStatus::Arrived(_)))
-        });
-        last.iter().take(MESSAGES).for_each(|(send, earlier)| self.message(*send, *earlier, absence));
-    }
-
-    /// Adds what nodes have declared about the operation, and their remarks on the trail.
-    fn facts(&self, open: &Open, absence: &mut Absence) {
-        let trace = self.trace;
+    /// Describes the last thing that each node has declared about the operation, or has noted in its threads.
+    fn last_facts(&self, open: &Open) -> Vec<Row> {
         let is_told = |fact: &Fact| match fact {
-            Fact::Asked { .. } | Fact::Stamped { .. } | Fact::Replaces { .. } | Fact::Restored { .. } => false,
+            Fact::Asked { .. } | Fact::TimedOut { .. } => false,
+            Fact::Stamped { .. } | Fact::Replaces { .. } | Fact::Restored { .. } => false,
             Fact::Note(_) => true,
             _ => fact.operation() == Some(open.id),
         };
-        let mut told: Vec<(EventId, NodeId)> = Vec::new();
-        for event in open.trail.events().rev().filter(|id| trace.fact(*id).is_some_and(is_told)) {
-            let node = trace.node(event).filter(|node| told.iter().filter(|it| it.1 == *node).count() < 2);
-            told.extend(node.map(|node| (event, node)));
-        }
-        // The first nodes have done the work, and the last ones have it now.
-        if told.len() > FACTS {
-            told.drain(FACTS / 2..told.len() - FACTS / 2);
-        }
-        told.into_iter()
-            .for_each(|(event, node)| absence.say(self.name(node), Some(event), event_text(trace, event)));
+        let facts = open.threads.iter().filter(|id| self.trace.fact(**id).is_some_and(is_told));
+        let last: SortedMap<_, EventId> = facts.map(|id| (self.trace.node(*id), *id)).collect();
+
+        let told = sorted_distinct(last.values().copied()).into_iter().take(FACTS);
+        told.map(|id| Row::new("so far", Some(id), event_text(self.trace, id))).collect()
     }
 
     /// Returns the index at which some log holds an operation now, unless that log's group has committed another entry there.
@@ -191,7 +139,7 @@ impl Asker<'_> {
             _ => String::new(),
         };
         let gave_up = self.run.history.end(self.trace, open.id).is_some_and(|(event, _)| so_far(event));
-        let server = open.requests.last().and_then(|send| self.trace.peer(*send));
+        let server = open.request.and_then(|send| self.trace.peer(send));
         let is_led =
             |server: NodeId| self.leading_groups().iter().any(|it| self.run.group(*it) == self.run.group(server));
         if let Some(server) = server.filter(|server| is_led(*server) && self.newest_leader(*server).is_none()) {

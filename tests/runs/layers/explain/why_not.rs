@@ -57,10 +57,12 @@ fn a_lost_reply_and_a_lost_request_have_different_explanations() {
     let trace = unknown.session.trace();
     let end = trace.ids().next_back().unwrap();
     let request = text(&asked(trace, "returned account+=20", end));
-    assert!(request.contains("Request left c1 at 0.300; LOST: dropped by a fault, e14"), "{request}");
+    assert!(request.contains("from the customer to the bank is lost, and is not sent again"), "{request}");
+    assert!(request.contains("the network DROPS a request"), "{request}");
     assert!(!request.contains("took effect"), "{request}");
     let answer = text(&asked(trace, "returned account+=30", end));
-    assert!(answer.contains("Reply left bank at 0.505; LOST: dropped by a fault, e25"), "{answer}");
+    assert!(answer.contains("an answer from the bank to the customer is lost"), "{answer}");
+    assert!(answer.contains("the network DROPS an answer"), "{answer}");
     assert!(answer.contains("It took effect: bank applied it in e23"), "{answer}");
 }
 
@@ -80,9 +82,7 @@ fn an_operation_is_followed_to_the_server_that_crashed_with_it() {
         None,
     );
     let down = unreturned(&moved, "move", 300);
-    for part in
-        ["s1 Give left map at 0.201; arrived", "s1 crashed at 0.221, after it received Give", "That s1 comes back"]
-    {
+    for part in ["s1 receives Give from map", "at 0.221, s1 CRASHES", "That s1 comes back"] {
         assert!(down.contains(part), "{part}\n{down}");
     }
 }
@@ -117,30 +117,22 @@ fn no_answer_denies_a_message_that_was_sent() {
         {
             let at = EventId((record.event.0 + later).min(trace.len() as u32 - 1));
             let absence = why_not(trace, &Wanted::Returned(record.operation.id), at);
-            let sends = |node: NodeId, since: EventId| {
-                trace
-                    .events_of(node)
-                    .filter(move |id| (since..=at).contains(id) && trace.record(*id).kind() == EventKind::Send)
+            let first_send = |step: Option<EventId>| {
+                let mut sends = trace.ids().filter(|id| trace.record(*id).kind() == EventKind::Send);
+                // The messages of a step can wait for several syncs.
+                sends.find(|send| {
+                    let mut causes = std::iter::successors(Some(*send), |id| trace.record(*id).cause()).skip(1);
+                    causes.find(|id| trace.record(*id).kind() != EventKind::SyncDone) == step
+                })
             };
             for row in &absence.found {
                 assert!(row.event.is_none_or(|event| event <= at), "{name}: {row:?}");
-                let node = || trace.cluster().find(&row.head).unwrap();
-                if row.text.starts_with("has sent nothing") {
+                if row.text.contains("sends nothing") {
                     denials += 1;
-                    assert_eq!(sends(node(), record.event).next(), None, "{name} at {at}");
-                } else if row.text.starts_with("has not answered") {
+                    assert_eq!(first_send(row.event), None, "{name} at {at}");
+                } else if row.text.contains("has sent nothing yet") {
                     denials += 1;
-                    let to_it = absence
-                        .found
-                        .iter()
-                        .filter(|it| it.head == row.head)
-                        .filter_map(|it| it.event.filter(|send| trace.node(*send) == trace.node(record.event)))
-                        .filter_map(|send| trace.end_of(send));
-                    let arrival = to_it.filter(|end| *end <= at && trace.loss(*end).is_none()).max().unwrap();
-                    assert!(
-                        sends(node(), arrival).all(|send| trace.peer(send) != trace.node(record.event)),
-                        "{name} at {at}"
-                    );
+                    assert!(first_send(row.event).is_none_or(|send| send > at), "{name} at {at}");
                 }
             }
         }
