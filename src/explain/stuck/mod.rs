@@ -14,9 +14,9 @@ use crate::words::listed;
 use pessimist_node::{EventId, Fact, NodeId, SharedSort, SortedMap, SortedSet};
 use pessimist_trace::{EventKind, OperationRecord, Trace, event_text, grouped, node_text, nodes_text};
 
-/// The head of a row that tells an ending.
+/// The head of a row that describes an ending.
 pub const ENDS: &str = "ends";
-/// Maximum number of endings that are told. Our choice.
+/// Maximum number of endings in an account. Our choice.
 const MOST_TOLD: usize = 5;
 /// Minimum number of times that a step happens at one node to count as repeated.
 const REPEATED: usize = 4;
@@ -98,7 +98,7 @@ impl<'a> Stall<'a> {
         format!("{} at {}, and gets no answer{fate}", event_text(trace, call.event), trace.clock(call.event).trim())
     }
 
-    /// Returns the most relevant ends of the threads among these events, in order. Like ones are told together.
+    /// Returns the most relevant ends of the threads among these events, in order. Like ones are grouped.
     pub fn endings(&self, events: &[EventId]) -> Vec<Ending> {
         let trace = self.trace;
         let senders = self.senders(events);

@@ -120,9 +120,11 @@ impl Asker<'_> {
         }
     }
 
-    /// Adds a fault, unless a row has it already.
+    /// Adds a fault, unless it is still to come or a row has it already.
     fn say_fault(&self, fault: Option<EventId>, absence: &mut Absence) {
-        if let Some(event) = fault.filter(|_| absence.found.iter().all(|row| row.event != fault)) {
+        if let Some(event) =
+            fault.filter(|event| *event <= self.at && absence.found.iter().all(|row| row.event != fault))
+        {
             absence.say("fault", fault, format!("at {}, {}", self.trace.clock(event), self.event_clause(event)));
         }
     }

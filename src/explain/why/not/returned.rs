@@ -1,4 +1,4 @@
-//! Explains why a client does not know the outcome of its operation. [`Stall`] tells where it is stuck; this adds how far it has got.
+//! Explains why a client does not know the outcome of its operation. [`Stall`] says where it is stuck; this adds how far it has got.
 
 use super::needs::Needs;
 use super::{Absence, Asker, Row, Wanted};

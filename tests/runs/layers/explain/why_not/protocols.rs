@@ -45,7 +45,7 @@ fn a_leader_that_is_named_needs_no_votes() {
     check(&fixed, "leader d2", 2000, &["d2 has never been leader", "d1 has been down"], votes);
     check(&fixed, "leader d1", 2000, &["that d1 comes back and is made leader"], votes);
     check(&fixed, "leader ann", 2000, &["no way for ann to lead", "group db"], votes);
-    check(&fixed, "returned w", 600, &["That d1 comes back", "no node of the group db leads"], &["again"]);
+    check(&fixed, "returned w", 600, &["That d1 comes back", "no node of the group db leads"], &["is sent again"]);
     check(&opened("log/truncation", None), "leader b2", 100, &["in place of b1"], votes);
 }
 
@@ -72,7 +72,7 @@ fn only_a_group_that_votes_commits_by_majority() {
         &["d1 d2: 2 of 3", "does not show how many", "from d1 to d3 works again"],
         majority,
     );
-    check(&all, "returned w", 600, &["from d1 to d3 works again"], &["sent again"]);
+    check(&all, "returned w", 600, &["from d1 to d3 works again"], &["is sent again"]);
     let chain = run("Chain()", &format!(r#""master": ["m"], {REPLICAS}"#), WRITE, &[&crash(400, "n3")]);
     check(&chain, "committed 1", 510, &["Update left n2", "That n3 comes back"], majority);
     check(&chain, "leader n2", 2000, &["when it received Chain from m"], &["votes"]);
@@ -84,13 +84,13 @@ fn a_majority_that_is_down_has_to_come_back() {
     let back = "n2 and n3 are down, so one of them has to come back";
     check(&followers, "committed 2", 2000, &["one more copy", back], &[]);
     check(&followers, "committed 9", 2000, &["7 more entries", back], &[]);
-    check(&followers, "returned w", 2000, &["That n2 and n3 come back"], &["sent again"]);
+    check(&followers, "returned w", 2000, &["That n2 and n3 come back"], &["is sent again"]);
     check(&followers, "leader n2", 2000, &["that n2 comes back"], &[]);
     let leader = run("Raft()", REPLICAS, WRITE, &[FIRST_LEADER, &crash(400, "n1"), &crash(400, "n2")]);
     check(&leader, "leader", 2000, &["2 votes for n3", "n1 and n2 are down, so one of them"], &[]);
     check(&leader, "leader n3", 2000, &["2 votes for n3", "n1 and n2 are down, so one of them"], &[]);
     let quorum = run("Leaderless()", REPLICAS, WRITE, &[&crash(400, "n2"), &crash(400, "n3")]);
-    check(&quorum, "returned w", 2000, &["That n2 and n3 come back"], &["reaches", "again"]);
+    check(&quorum, "returned w", 2000, &["That n2 and n3 come back"], &["reaches", "is sent again"]);
 }
 
 #[test]
@@ -154,7 +154,7 @@ fn each_kind_of_broadcast_is_asked_for_what_it_may_need() {
 #[test]
 fn an_operation_waits_for_a_timer_or_for_something_unknown() {
     let redlock = opened("time/redlock", None);
-    check(&redlock, "returned file=c1's", 100, &["That the timer of c1 ends", "unless"], &["sent again"]);
+    check(&redlock, "returned file=c1's", 100, &["That the timer of c1 ends", "unless"], &["is sent again"]);
     check(
         &opened("transactions/in-doubt", None),
         "returned get B",
