@@ -23,3 +23,8 @@ pub fn pending_effects<N: Node>(world: &World<N>, node: NodeId) -> Vec<Effect<N>
     let held = storage.syncs.iter().flat_map(|sync| &sync.held).map(|(effect, _)| effect.clone());
     cached.chain(held).collect()
 }
+
+/// Returns the number of calls that have read a clock so far.
+pub fn clock_reads<N: Node>(world: &World<N>) -> u32 {
+    world.clock_reads
+}

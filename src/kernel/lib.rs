@@ -28,7 +28,7 @@ pub mod search;
 mod timers;
 mod world;
 
-pub use calls::{HandlerCall, pending_effects, take_calls};
+pub use calls::{HandlerCall, clock_reads, pending_effects, take_calls};
 pub use countdown::{lease_period, running_timers};
 pub use network::delivery::InFlight;
 pub use network::links::OutcomeLog;

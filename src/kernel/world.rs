@@ -46,7 +46,8 @@ pub struct World<N: Node> {
     pub(super) held: Vec<Envelope<N::Msg>>,
     pub(super) overdue: Overdue,
     pub(super) aside: Aside<N::Msg>,
-    pub(super) has_read_clock: bool,
+    /// The number of calls of handlers that have read a clock.
+    pub(super) clock_reads: u32,
     pub(super) chance: Chance,
     /// The progress in the schedule, if the run has one.
     pub(super) progress: Progress,
@@ -116,7 +117,7 @@ impl<N: Node> World<N> {
             held: Vec::new(),
             overdue: Overdue::default(),
             aside: Aside::default(),
-            has_read_clock: false,
+            clock_reads: 0,
             chance: Chance::Drawn { counts: SendCounts::default(), record: None },
             progress: Progress::default(),
             over: None,
@@ -238,7 +239,7 @@ impl<N: Node> World<N> {
             held: self.held.clone(),
             overdue: self.overdue.clone(),
             aside: self.aside.clone(),
-            has_read_clock: self.has_read_clock,
+            clock_reads: self.clock_reads,
             chance,
             progress: self.progress.clone(),
             over: self.over,
@@ -383,7 +384,7 @@ impl<N: Node> World<N> {
     /// Calls `body` with a node's state, and with a context that adds effects to `scratch`.
     #[inline]
     pub(super) fn in_context<R>(&mut self, node: NodeId, body: impl FnOnce(&mut Option<N>, &mut Ctx<N>) -> R) -> R {
-        let World { processes, scratch, progress, locating, events, environment, has_read_clock, calls, .. } = self;
+        let World { processes, scratch, progress, locating, events, environment, clock_reads, calls, .. } = self;
         let Environment { plan, wiring, now, .. } = environment;
         let process = &mut processes[node.index()];
         let reading = match &plan.schedule {
@@ -405,7 +406,7 @@ impl<N: Node> World<N> {
         let locator = locating.as_deref_mut().filter(|(event, _)| event.0 + 1 == *events).map(|(_, locator)| locator);
         let mut ctx = with_locator(in_run(Ctx::new(node, &plan.cluster, reading, scratch, &mut choose)), locator);
         let result = body(&mut process.state, &mut ctx);
-        *has_read_clock |= ctx.asked_time();
+        *clock_reads += u32::from(ctx.asked_time());
         if let (Some(calls), Some(chosen)) = (calls, noted) {
             calls.push(crate::HandlerCall { clock: reading, chosen, effects: scratch.clone() });
         }

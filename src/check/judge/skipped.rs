@@ -69,8 +69,8 @@ pub fn set_skipped_faults(judge: &mut Judge, skipped: Vec<(usize, Skip)>) {
 #[derive(Clone, Debug, Default)]
 #[non_exhaustive]
 pub struct RunDetails {
-    /// Whether any handler has asked for the time.
-    pub has_read_clock: bool,
+    /// The number of calls of handlers that have asked for the time.
+    pub clock_reads: u32,
     /// The number of steps in the schedule of a regression test that could not happen.
     pub skipped_steps: usize,
     /// The messages and timers whose handlers never ran, if coverage was measured.

@@ -61,7 +61,7 @@ pub fn shrink(invocation: &Invocation, shrink: &Shrink, test: &TestOption) -> Re
     let scenario = cut.unwrap_or(scenario);
     let scenario = with_saved_failure(invocation, &scenario).unwrap_or(scenario);
     let judged = invocation.registry.prepare(&scenario)?.judge(scenario.plan.seed);
-    let keep = keep.for_run(is_find, judged.as_ref().is_ok_and(|run| run_details(&run.judge).has_read_clock));
+    let keep = keep.for_run(is_find, judged.as_ref().is_ok_and(|run| run_details(&run.judge).clock_reads > 0));
     let goal = match judged {
         Ok(run) if is_endless(run.over) && goal(shrink, &scenario, &run)?.is_none() => {
             return Err(CliError::from_trouble(&scenario, Trouble::Endless(run.over, run.end)));

@@ -20,7 +20,7 @@
 //! - A claim can be true only of the situation that its scenario sets up. Then the faults and nodes stay, and the operations that can
 //!   influence it. That is assumed if the scenario makes a timer expire, if the claim reads the time, or if its operation never began.
 //! - If a write is lost and crashed processes stay down, all servers stay: with fewer of them, a crash could take every copy.
-//! - If the caller says that the protocol reads a clock, the run keeps its times.
+//! - If the caller says that the protocol reads a clock, the run keeps its times, unless no duration can matter in its schedule.
 //! - A schedule cannot show a pause, a wrong clock or a slow disk, because nothing has a duration in it. If one of these is a cause,
 //!   the run does not get a fixed order of events. An entry of `faults` is a cause if the scenario without
 //!   it does not fail in this way, neither with its own seed nor with the next [`SEEDS`] seeds. An entry that chooses among several kinds of
@@ -66,6 +66,8 @@ pub struct Reason<'a> {
     pub down: Option<u32>,
     /// Whether a schedule can show the failure, all its causes, and all parts that the user wants to keep.
     pub fits_a_schedule: bool,
+    /// Whether a correct protocol may fail in a schedule, because its clocks stand still.
+    pub may_rely_on_clocks: bool,
     /// Whether runs start processes. They need time to pass, so they never get a schedule.
     pub starts_processes: bool,
     /// Whether a correct protocol may miss the claim in any other situation.
@@ -105,6 +107,7 @@ impl<'a> Reason<'a> {
             restarts: scenario.plan.schedule.is_some()
                 || scenario.plan.rules.iter().any(|rule| restarts(rule, &rule.action)),
             fits_a_schedule: keep.fits_a_schedule() && !starts_processes && limits.delays == Delays::Any,
+            may_rely_on_clocks: keep.needs_time && scenario.plan.schedule.is_none(),
             starts_processes,
             groups: groups(&scenario.tree),
             protocol: scenario.protocol.text(),
@@ -127,6 +130,7 @@ impl<'a> Reason<'a> {
             // Whatever anomaly the correct protocol lacks comes from the same mistake.
             reason.sought.anomaly = None;
         }
+        reason.may_rely_on_clocks &= !reason.knows_correct();
         reason.needs_its_setup &= !reason.knows_correct();
         reason.needs_all_servers &= !reason.knows_correct() && !reason.restarts;
         reason.needs_all_servers |= limits.down.is_some();
@@ -144,13 +148,12 @@ impl<'a> Reason<'a> {
     /// Returns whether a schedule can show all causes of the failure.
     fn can_schedule_causes(&self, scenario: &Scenario) -> bool {
         let mut others = faults(scenario).filter(|(_, action)| !is_schedulable(action));
-        !self.may_rely_on_time(scenario) && !others.any(|(path, _)| self.is_cause(scenario, &path))
+        !self.may_rely_on_timers(scenario) && !others.any(|(path, _)| self.is_cause(scenario, &path))
     }
 
-    fn may_rely_on_time(&self, scenario: &Scenario) -> bool {
+    fn may_rely_on_timers(&self, scenario: &Scenario) -> bool {
         let timing = self.sought.property().map(|property| definition_of(property).timing);
-        let may_rely_on_timers = self.keep.is_find && timing == Some(Timing::MayRelyOnTimers);
-        scenario.plan.schedule.is_none() && (self.keep.needs_time || may_rely_on_timers)
+        scenario.plan.schedule.is_none() && self.keep.is_find && timing == Some(Timing::MayRelyOnTimers)
     }
 
     /// Returns whether the scenario fails in this way only with that part.

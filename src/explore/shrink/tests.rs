@@ -1,6 +1,7 @@
 use super::failure::Sought;
 use super::reason::Reason;
-use super::{Goal, Keep, Stand, Tries};
+use super::{Goal, Keep, Shrunk, Stand, Tries, shrink_keeping};
+use pessimist_check::Property;
 use pessimist_scenario::Scenario;
 
 /// Reduces a list of numbers with a predicate on this number of threads. Returns the remaining numbers and the number
@@ -105,4 +106,31 @@ fn a_fault_stays_if_a_missing_event_may_need_it() {
         !goes("Always(\"time >= 1s or Leaders = 0\")"),
         "a claim about a time can be about the fault at that time"
     );
+}
+
+/// Shrinks a stale read after a crash. The client reads its clock for the timestamp of each write.
+fn shrunk_stale_read(quorum: u32, clocks: &str) -> Shrunk {
+    let text = format!(
+        r#"Scenario(title: "T", protocol: Leaderless(n: 3, w: {quorum}, r: {quorum}, read_repair: false),
+        cluster: {{"replica": ["r1", "r2", "r3"], "client": ["ann", "bob"]}}, network: (delay: "2ms"), clocks: {{{clocks}}},
+        workload: [(at: "10ms", by: "bob", op: Put("x", 1)), (at: "200ms", by: "ann", op: Put("x", 2)),
+            (at: "400ms", by: "bob", op: Get("x"))],
+        faults: [(at: "150ms", lasting: "150ms", do: Crash("r1"))], expect: [Holds(Linearizable)], until: "1s", seed: 1)"#
+    );
+    let scenario = Scenario::parse("T", &text, None).unwrap();
+    let (goal, keep) = (Goal::Broken(Property::Linearizable), Keep::default().for_run(false, true));
+    shrink_keeping(&pessimist_registry::standard(), &scenario, goal, &keep, &mut |_| true).unwrap()
+}
+
+#[test]
+fn one_reading_of_a_clock_does_not_keep_a_spare_crash() {
+    let shrunk = shrunk_stale_read(1, "");
+    assert_eq!(shrunk.to.faults, 0, "{}", shrunk.text);
+}
+
+/// With clocks that stand still, the two writes could get equal timestamps, and the wrong clock would seem innocent.
+#[test]
+fn a_failure_that_compares_two_readings_keeps_its_times() {
+    let shrunk = shrunk_stale_read(2, r#""bob": (offset: "1s")"#);
+    assert!(shrunk.steps.is_empty() && shrunk.text.contains("offset"), "{}", shrunk.text);
 }

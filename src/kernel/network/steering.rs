@@ -55,7 +55,7 @@ pub fn release<N: Node>(world: &mut World<N>, send: EventId, time: SimTime) {
 
 /// Returns whether a handler has read a clock so far.
 pub fn has_read_clock<N: Node>(world: &World<N>) -> bool {
-    world.has_read_clock
+    world.clock_reads > 0
 }
 
 /// The messages that a hunt has set aside, oldest first. There can be hundreds, so the copies of a world share them.

@@ -6,7 +6,7 @@ use pessimist_check::{
 };
 use pessimist_kernel::{
     Action, LinkAction, LinkSelector, NodeAction, NodeSelector, Occurrence, Pattern, Rule, RuleState, Trigger, World,
-    breaks, has_read_clock, occurrences, rule_state, skipped_steps,
+    breaks, clock_reads, occurrences, rule_state, skipped_steps,
 };
 use pessimist_node::{ClockChange, Node, NodeId};
 use pessimist_trace::cut;
@@ -16,7 +16,7 @@ const LONGEST_FAULT: usize = 40;
 
 /// Reports to the judge what has become of the planned faults, at the end of a run.
 pub(super) fn note_planned_faults<N: Node>(world: &World<N>, judge: &mut Judge) {
-    run_details_mut(judge).has_read_clock = has_read_clock(world);
+    run_details_mut(judge).clock_reads = clock_reads(world);
     run_details_mut(judge).skipped_steps = skipped_steps(world);
 
     // A schedule replaces the rules.
