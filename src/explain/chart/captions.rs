@@ -11,6 +11,9 @@ use crate::words::listed;
 use pessimist_node::{EventId, LossReason, NodeId, Sentence, SharedSort, SortedMap, SortedSet};
 use pessimist_trace::{COLUMNS, Change, EventKind, Tree, event_sentence, fault_text, message_text};
 
+/// Maximum number of changes in a caption: our choice.
+const MOST_CHANGES: usize = 2;
+
 /// Makes the captions of one reason. It keeps the contents of messages, because a replayer can take long for each.
 pub(super) struct Captions<'a> {
     reason: &'a Reason<'a>,
@@ -194,29 +197,50 @@ impl<'a> Captions<'a> {
 
     /// Adds the changes of a condition's fields, or else the most telling change that each of these steps makes.
     fn add_changes(&mut self, caption: &mut Caption, events: &[EventId], level: Level) {
-        let Reason { steps, fields, is_failure, .. } = self.reason;
-        let mut common = self.changes(events[0]);
-        for other in &events[1..] {
-            let changes = self.changes(*other);
+        let changes = self.common_changes(events);
+        let printable = changes.iter().filter_map(|change| Some((change, tied(&change_text(change)?))));
+
+        for (index, (change, text)) in printable.take(MOST_CHANGES).enumerate() {
+            if names_field(change, &self.reason.fields) {
+                caption.add(0, &format!("; {text}"));
+            } else if index == 0
+                && let Some(level) = self.level_of_change(events[0], change, level)
+            {
+                caption.add(level, &format!("; {text}"));
+            }
+        }
+    }
+
+    /// Returns the changes that each of these steps makes, the most telling first.
+    fn common_changes(&mut self, steps: &[EventId]) -> Vec<Change> {
+        let mut common = self.changes(steps[0]);
+        for &other in &steps[1..] {
+            let changes = self.changes(other);
             common.retain(|change| changes.contains(change));
         }
+        common
+    }
 
-        // A fact says what has changed in better words. A change that no later step reads is of no interest.
-        let step = events[0];
-        let is_read = self.needs.is_remembered(step) || self.reason.chosen.contains_key(&step);
-        let is_told = !steps.facts(step).is_empty() || steps.kind(step) == EventKind::Operation;
-        for (index, (change, text)) in common.iter().filter_map(|it| Some((it, change_text(it)?))).take(2).enumerate()
-        {
-            let level = match change {
-                _ if names_field(change, fields) => 0,
-                _ if index > 0 || !is_read || steps.tape.is_none() || steps.is_at_client(step) => return,
-                _ if is_told && change.after.is_none() && !change.path.ends_with(']') => return,
-                _ if *is_failure && takes_back(change) && self.needs.is_remembered(step) => u8::from(is_told),
-                _ if is_told => return,
-                _ => level,
-            };
-            caption.add(level, &format!("; {}", tied(&text)));
+    /// Returns the level of a change that no condition names, or `None` if the caption omits it.
+    fn level_of_change(&self, step: EventId, change: &Change, usual: Level) -> Option<Level> {
+        let Reason { steps, chosen, is_failure, .. } = self.reason;
+
+        // A change matters if a later step reads it, which only a replay can show.
+        let is_remembered = self.needs.is_remembered(step);
+        let matters = steps.tape.is_some() && (is_remembered || chosen.contains_key(&step));
+        if !matters || steps.is_at_client(step) {
+            return None;
         }
+
+        let may_be_mistake = *is_failure && is_remembered && takes_back(change);
+        let has_sentence = !steps.facts(step).is_empty() || steps.kind(step) == EventKind::Operation;
+        if !has_sentence {
+            return Some(if may_be_mistake { 0 } else { usual });
+        }
+
+        // A fact or a call says in better words what has changed, such as the end of a role with all its fields.
+        let removes_field = change.after.is_none() && !change.path.ends_with(']');
+        (may_be_mistake && !removes_field).then_some(1)
     }
 
     /// Adds the timer behind a row's message, its lost copies, and whether it is late.
