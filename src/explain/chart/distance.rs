@@ -18,7 +18,7 @@ impl Reason<'_> {
     /// Returns for each step the number of links to the nearest chosen event.
     pub(super) fn hops(&self, needs: &Needs) -> SortedMap<EventId, u32> {
         let mut hops: SortedMap<EventId, u32> =
-            self.goal().events.into_iter().map(|it| (self.steps.step_of(it), 0)).collect();
+            self.goal().events.into_iter().map(|event| (self.steps.step_of(event), 0)).collect();
         for (&step, links) in needs.links.iter().rev() {
             let fewest = links.iter().map(|(later, _)| hops[later] + 1).min().unwrap_or(0);
             hops.entry(step).or_insert(fewest);
@@ -36,12 +36,12 @@ impl Reason<'_> {
         }
         outputs.iter().copied().find(|output| match trace.fact(*output) {
             Some(Fact::BecameLeader { .. }) => {
-                steps.way(step).nth(2).is_some_and(|it| trace.node(it) == trace.node(step))
+                steps.way(step).nth(2).is_some_and(|asked| trace.node(asked) == trace.node(step))
             }
             Some(Fact::Returned { operation, .. }) => {
                 let last_call = steps.earlier(step).find_map(|id| trace.operation(id));
-                let sends = outputs.iter().any(|it| steps.kind(*it) == EventKind::Send);
-                steps.is_at_client(step) && sends && last_call.is_some_and(|it| it.operation.id != *operation)
+                let sends = outputs.iter().any(|output| steps.kind(*output) == EventKind::Send);
+                steps.is_at_client(step) && sends && last_call.is_some_and(|call| call.operation.id != *operation)
             }
             _ => false,
         })
@@ -59,21 +59,12 @@ impl Reason<'_> {
             };
             let is_effect_of_chosen =
                 chosen.contains(&threads[&step]) && needs.is_remembered(step) && !self.steps.facts(step).is_empty();
-            let is_near = chosen.contains(&step) || is_effect_of_chosen || self.begins_new_leadership(step, own);
+            let is_near = chosen.contains(&step) || is_effect_of_chosen;
             let as_chosen = is_near.then_some(u32::from(step != own));
             let distance = links.iter().map(through).chain(as_chosen).min().unwrap_or(0);
             distances.insert(step, distance);
         }
         distances
-    }
-
-    /// Returns whether a step replaces a leader with the one that takes part in the thread of `own`.
-    fn begins_new_leadership(&self, step: EventId, own: EventId) -> bool {
-        let (run, trace) = (self.explainer.run, self.steps.trace);
-        let Some((fact, node)) = self.given_fact(step).zip(trace.node(step)) else { return false };
-        let acts =
-            |it: EventId| trace.node(it) == Some(node) && run.leadership(node, it).is_some_and(|it| it.from == fact);
-        run.leaderships_before(node, step).next().is_some() && self.steps.way(own).any(acts)
     }
 
     /// Returns the distance between a step and a later one that needs it.
@@ -86,7 +77,7 @@ impl Reason<'_> {
             && steps.is_silent(step);
         let is_timer = steps.kind(later) == EventKind::TimerFired;
         let is_timeout = is_timer && !steps.facts(later).is_empty();
-        let is_victory = |it: EventId| self.given_fact(it).is_some() && !steps.is_at_client(it);
+        let is_victory = |step: EventId| self.given_fact(step).is_some() && !steps.is_at_client(step);
 
         match link {
             _ if self.given_fact(later).is_some() => GIVEN,

@@ -1,4 +1,7 @@
 //! Ranks the events of a reason, so that a chart is cut by relevance and never by position. All numbers are our choice.
+//!
+//! The chosen events come first. The steps that the replay needs follow, the nearest first, each with the losses and restarts that explain
+//! it. Distant steps are *background*: they get no row even if there is room, because they would take the lines of other rows' details.
 
 use super::Reason;
 use super::fields::takes_back;
@@ -8,28 +11,24 @@ use pessimist_trace::EventKind;
 use std::cmp::Reverse;
 
 /// The place of an event in the order in which events get rows: the lowest first.
-pub(super) type Rank = u32;
-
-/// The ranks of the chosen events.
-const NOTED: Rank = 1;
-const CHOSEN: Rank = 2;
-
-/// The rank of a step of a failure that lowers or removes something. It is often the mistake, so its distance hardly counts.
-/// A long reason has too many such steps for that.
-const TAKES_BACK: Rank = 3;
-
-/// The ranks of steps at distance 0.
-const CENTRAL: Rank = 4;
-const IS_REMEMBERED: Rank = 6;
-const DECLARES: Rank = 8;
-const RELAYS: Rank = 13;
-const IS_REPEATED: Rank = 20;
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Rank {
+    /// The event that is explained.
+    Event,
+    /// An event that a rule has chosen. Those with a note come first.
+    Chosen { lacks_note: bool },
+    /// Any other event, with its remoteness: the number of links to a chosen event, plus the costs below.
+    Near(u32),
+}
 
 /// The cost of each unit of distance.
-const PER_DISTANCE: Rank = 6;
+const DISTANCE_COST: u32 = 12;
 
-/// The number of links between a step and the nearest chosen event that cost one rank.
-const HOPS_PER_RANK: u32 = 2;
+/// The cost of a step that only passes a message on. It comes after the steps of the next distance that do more.
+const RELAY_COST: u32 = DISTANCE_COST + 2;
+
+/// The cost of an event that accompanies another one, such as a loss before a step, or the call behind an answer.
+const CONTEXT_COST: u32 = 2;
 
 /// The number of the last steps in the event's thread that always count.
 const LAST_MESSAGES: usize = 3;
@@ -56,16 +55,7 @@ impl Reason<'_> {
             self.drop_spare(needs, &nearest, &distances);
         }
 
-        let mut ranks: Vec<(Rank, EventId)> = Vec::new();
-        for &event in self.chosen.keys() {
-            ranks.push((self.rank_of_chosen(event), event));
-            ranks.extend(self.interrupted_step(event).map(|step| (CENTRAL, step)));
-            ranks.extend(self.explainer.call_of(event).map(|call| (DECLARES, call)));
-        }
-        if !self.is_failure {
-            ranks.extend(self.contrasts().into_iter().map(|event| (DECLARES, event)));
-        }
-
+        let mut ranks = self.ranks_of_chosen();
         let hops = self.hops(needs);
         for step in nearest {
             if needs.kept.contains(&step) && self.steps.trace.incarnation(step) != Some(0) {
@@ -88,59 +78,96 @@ impl Reason<'_> {
         needs.drop_spare(&doubtful, &sure.into_iter().collect());
     }
 
-    /// Ranks a step and its context. Returns nothing for a step of the background.
-    fn ranks_around(&self, step: EventId, distance: u32, hops: u32, needs: &Needs) -> Vec<(Rank, EventId)> {
-        let own = self.rank_of_step(step, needs);
-        let farthest = if needs.kept.len() <= FEW_STEPS || self.is_failure { NEAR + 1 } else { NEAR };
-        let tells_all = self.is_minimal || self.is_failure && self.steps.trace.len() <= SHORT_RUN;
-        if (distance > farthest || own == IS_REPEATED) && !tells_all && own != TAKES_BACK {
-            return Vec::new();
+    /// Ranks the chosen events, and those that accompany them.
+    fn ranks_of_chosen(&self) -> Vec<(Rank, EventId)> {
+        let mut ranks = vec![(Rank::Event, self.request.event)];
+        let mut context = if self.is_failure { Vec::new() } else { self.contrasts() };
+
+        for &event in self.chosen.keys() {
+            if self.minor.contains(&event) {
+                context.push(event);
+            } else {
+                ranks.push((Rank::Chosen { lacks_note: self.note(event).is_none() }, event));
+            }
+            context.extend(self.interrupted_step(event));
+            context.extend(self.explainer.call_of(event));
         }
 
-        let remoteness = PER_DISTANCE * distance + hops / HOPS_PER_RANK;
-        let rank = own + if own == TAKES_BACK { distance } else { remoteness };
-        let given = self.given_fact(step);
-        let mut ranks = vec![(rank, given.unwrap_or(step))];
-        if given.is_some() && self.is_failure {
-            ranks.push((rank + RELAYS, step));
-        }
-        if own == TAKES_BACK || step == self.own_step() {
-            ranks.extend(self.undone_step(step).map(|undone| (rank + 1, undone)));
-        }
-
-        // An election is explained by the silence at its beginning.
-        let first = given.and_then(|_| self.steps.way(step).last()).unwrap_or(step);
-        let context_rank = own.min(DECLARES) + remoteness + 1;
-        ranks.extend(self.context(first, needs).into_iter().map(|event| (context_rank, event)));
+        ranks.extend(context.into_iter().map(|event| (Rank::Near(CONTEXT_COST), event)));
         ranks
     }
 
-    fn rank_of_chosen(&self, event: EventId) -> Rank {
-        match event {
-            _ if event == self.request.event => 0,
-            _ if self.minor.contains(&event) && self.steps.kind(event) == EventKind::Operation => CENTRAL,
-            _ if self.minor.contains(&event) => DECLARES,
-            _ if self.note(event).is_some() => NOTED,
-            _ => CHOSEN,
+    /// Ranks a step and its context. Returns nothing for a step of the background.
+    fn ranks_around(&self, step: EventId, distance: u32, hops: u32, needs: &Needs) -> Vec<(Rank, EventId)> {
+        let is_central = self.is_central(step);
+        let may_be_mistake = self.may_be_mistake(step, needs);
+        if !is_central && !may_be_mistake && self.is_background(step, distance, needs) {
+            return Vec::new();
         }
+
+        let remoteness = DISTANCE_COST * distance + hops;
+        let rank = if is_central || may_be_mistake {
+            Rank::Near(distance)
+        } else if self.only_relays(step, needs) {
+            Rank::Near(remoteness + RELAY_COST)
+        } else {
+            Rank::Near(remoteness)
+        };
+
+        // One fact stands for a whole election, and the silence at its beginning explains it.
+        let (shown, beginning) = match self.given_fact(step) {
+            Some(fact) => (fact, self.steps.way(step).last().unwrap_or(step)),
+            None => (step, step),
+        };
+
+        let mut ranks = vec![(rank, shown)];
+        if may_be_mistake || step == self.own_step() {
+            ranks.extend(self.undone_step(step).map(|undone| (rank, undone)));
+        }
+        for event in self.context(beginning, needs) {
+            ranks.push((Rank::Near(remoteness + CONTEXT_COST), event));
+        }
+        ranks
     }
 
-    fn rank_of_step(&self, step: EventId, needs: &Needs) -> Rank {
+    /// Returns whether a step declares a chosen fact, or is one of the last in the event's thread.
+    fn is_central(&self, step: EventId) -> bool {
+        self.steps.facts(step).iter().any(|fact| self.chosen.contains_key(fact))
+            || self.steps.way(self.own_step()).take(LAST_MESSAGES).any(|last| last == step)
+    }
+
+    /// Returns whether a step of a failure lowers or removes something at a server, and no fact tells that. Such a step is often the
+    /// mistake, however far back it lies. A long reason has too many of them.
+    fn may_be_mistake(&self, step: EventId, needs: &Needs) -> bool {
         let steps = self.steps;
-        let is_remembered = needs.is_remembered(step);
-        let is_repeated = self.is_repeated(step, needs);
-        match steps.kind(step) {
-            _ if steps.way(self.own_step()).take(LAST_MESSAGES).any(|it| it == step) => CENTRAL,
-            _ if steps.facts(step).iter().any(|fact| self.chosen.contains_key(fact)) => CHOSEN,
-            EventKind::Operation => IS_REMEMBERED,
-            _ if steps.is_at_client(step) && steps.facts(step).is_empty() && !is_repeated => RELAYS,
-            _ if is_remembered && needs.kept.len() <= MOST_STEPS && self.silently_takes_back(step) => TAKES_BACK,
-            _ if is_repeated => IS_REPEATED,
-            _ if self.is_within_service(step) => RELAYS + 1,
-            _ if is_remembered => IS_REMEMBERED,
-            _ if !steps.facts(step).is_empty() => DECLARES,
-            _ => RELAYS,
+        if !self.is_failure || needs.kept.len() > MOST_STEPS {
+            return false;
         }
+
+        let is_untold = steps.facts(step).is_empty() && steps.kind(step) != EventKind::Operation;
+        is_untold
+            && !steps.is_at_client(step)
+            && needs.is_remembered(step)
+            && steps.changes(step).iter().any(takes_back)
+    }
+
+    fn is_background(&self, step: EventId, distance: u32, needs: &Needs) -> bool {
+        let is_short_failure = self.is_failure && self.steps.trace.len() <= SHORT_RUN;
+        if self.is_minimal || is_short_failure {
+            return false;
+        }
+
+        let farthest = if self.is_failure || needs.kept.len() <= FEW_STEPS { NEAR + 1 } else { NEAR };
+        distance > farthest || self.is_repeated(step, needs)
+    }
+
+    /// Returns whether a step shows a reader no more than that a message is passed on.
+    fn only_relays(&self, step: EventId, needs: &Needs) -> bool {
+        let steps = self.steps;
+        let has_sentence = !steps.facts(step).is_empty() || steps.kind(step) == EventKind::Operation;
+        let changes_server = needs.is_remembered(step) && !steps.is_at_client(step);
+
+        !(has_sentence || changes_server) || self.is_repeated(step, needs) || self.is_within_service(step)
     }
 
     /// Returns whether the same message arrives again later, and this copy has led to nothing notable.
@@ -152,31 +179,24 @@ impl Reason<'_> {
                 || trace.loss(end) == Some(LossReason::Dropped)
                 || needs.kept.contains(&end) && !steps.facts(end).is_empty()
         };
-        if steps.outputs(step).into_iter().filter_map(|it| trace.end_of(it)).any(is_notable) {
+        if steps.outputs(step).into_iter().filter_map(|send| trace.end_of(send)).any(is_notable) {
             return false;
         }
 
-        let mut later = needs.kept.range(step..).skip(1).take(MOST_STEPS).filter_map(|it| steps.send(*it));
+        let mut later = needs.kept.range(step..).skip(1).take(MOST_STEPS).filter_map(|step| steps.send(*step));
         later.any(|other| steps.is_copy(send, other))
-    }
-
-    /// Returns whether a step of a failure lowers or removes something at a server, and no fact tells that.
-    fn silently_takes_back(&self, step: EventId) -> bool {
-        let steps = self.steps;
-        self.is_failure
-            && !steps.is_at_client(step)
-            && steps.facts(step).is_empty()
-            && steps.changes(step).iter().any(takes_back)
     }
 
     /// Returns whether a step is traffic within one of several replicated groups, such as the Raft that a student's shard is given.
     fn is_within_service(&self, step: EventId) -> bool {
         let (trace, cluster) = (self.steps.trace, self.steps.trace.cluster());
-        let group = |node: Option<NodeId>| node.map(|it| &cluster.group_of(it).name);
-        let is_about_log = |it: EventId| {
-            matches!(trace.fact(it), Some(Fact::Appended { .. } | Fact::Committed { .. } | Fact::Applied { .. }))
+        let group = |node: Option<NodeId>| node.map(|node| &cluster.group_of(node).name);
+        let is_about_log = |event: EventId| {
+            matches!(trace.fact(event), Some(Fact::Appended { .. } | Fact::Committed { .. } | Fact::Applied { .. }))
         };
-        cluster.groups().iter().filter(|it| it.members.len() > 1 && it.name != CLIENTS).count() > 1
+
+        let services = cluster.groups().iter().filter(|group| group.members.len() > 1 && group.name != CLIENTS);
+        services.count() > 1
             && group(trace.node(step)) == group(trace.peer(step))
             && self.steps.facts(step).into_iter().all(is_about_log)
     }
