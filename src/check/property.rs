@@ -35,7 +35,7 @@ pub struct Definition {
     pub(crate) observations: Observations,
     /// Describes in a few words why the property holds.
     pub(crate) kept: fn(&Judge) -> String,
-    /// The kinds of event that the explanation of a violation must contain. Empty if the property consists of others.
+    /// The kinds of event that the explanation of a violation must contain, besides the culprits and the steps that they need.
     decided_by: &'static [Decider],
     /// Whether this safety property compares the nodes when all messages should have arrived, so that a run must not be cut short.
     pub needs_the_end: bool,
@@ -180,7 +180,6 @@ table! {
         needs: &[BecameLeader, Appended],
         lacks: "no leader added an entry to its log",
         kept: |_| "no leader changed or removed entries of its log".into(),
-        decided_by: &[Decider::Trigger],
         ..PLAIN
     },
     LogMatching = "two logs that share an entry's index and term are equal up to it (Raft, Figure 3)" => Definition {
@@ -205,7 +204,7 @@ table! {
         instead: Some((Delivered, "Holds(TotalOrder) compares what nodes deliver")),
         observations: Facts(&[Applied]),
         kept: |judge| judge.raft.describe_applied(),
-        decided_by: &[Decider::Entries, Decider::Trigger],
+        decided_by: &[Decider::Entries],
         ..PLAIN
     },
     RaftSafety = "all five properties of Raft (Raft, Figure 3)" => Definition {
@@ -288,7 +287,7 @@ table! {
         instead: Some((Applied, "Holds(StateMachineSafety) compares what nodes apply")),
         observations: Facts(&[Decided, Settled]),
         kept: |judge| judge.agreement.describe(),
-        decided_by: &[Decider::Trigger, Decider::Promise, Decider::Witness],
+        decided_by: &[Decider::Promise, Decider::Witness],
         ..PLAIN
     },
     MutualExclusion = "two nodes never hold the lock at the same time (Dijkstra, 1965)" => Definition {
@@ -315,13 +314,13 @@ table! {
         needs: &[Stamped],
         lacks: "no event with a timestamp has a cause with a timestamp",
         kept: |_| "each cause has a smaller timestamp than its effect".into(),
-        decided_by: &[Decider::Trigger, Decider::ClockChange],
+        decided_by: &[Decider::ClockChange],
         ..PLAIN
     },
     TimestampBound = "a timestamp stays near its node's own clock (Kulkarni and others, 2014)" => Definition {
         needs: &[Stamped],
         lacks: "no fact Stamped has both a time in its stamp and the field bound",
-        decided_by: &[Decider::Trigger, Decider::ClockChange],
+        decided_by: &[Decider::ClockChange],
         timing: Timing::AboutClocks,
         ..PLAIN
     },
@@ -329,7 +328,7 @@ table! {
         needs: &[ClockEstimated],
         lacks: "no node estimated the time",
         observations: Facts(&[ClockEstimated]),
-        decided_by: &[Decider::Trigger, Decider::ClockChange],
+        decided_by: &[Decider::ClockChange],
         timing: Timing::AboutClocks,
         ..PLAIN
     },
@@ -353,14 +352,13 @@ table! {
         lacks: "no message was delivered",
         observations: Facts(&[Delivered]),
         kept: |_| "each message delivered once, none invented".into(),
-        decided_by: &[Decider::Trigger, Decider::Repetition],
+        decided_by: &[Decider::Repetition],
         ..PLAIN
     },
     StrongClockCondition = "a's timestamp is smaller than b's if and only if a happened before b (Mattern, 1989)" => Definition {
         needs: &[Stamped],
         lacks: "there are no two timestamps to compare",
         kept: |_| "timestamps separate cause and effect from concurrency".into(),
-        decided_by: &[Decider::Trigger],
         ..PLAIN
     },
     ConsistentCut = "a snapshot that shows a message as received also shows it as sent (Chandy and Lamport, 1985)" => Definition {
@@ -404,7 +402,7 @@ table! {
         lacks: "no client wrote again after one of its writes was acknowledged",
         check: AtEnd(Judge::check_order_of_writes),
         kept: |_| "each client's writes arrived in their order".into(),
-        decided_by: &[Decider::Trigger],
+        decided_by: &[],
         ..SESSION
     },
     WritesFollowReads = "a client that sees a write also sees what its writer had read (Terry and others, 1994)" => Definition {
@@ -412,7 +410,7 @@ table! {
         lacks: "no client wrote after it had read a value",
         check: AtEnd(Judge::check_order_of_writes),
         kept: |_| "no write arrived before one that its writer had read".into(),
-        decided_by: &[Decider::Trigger],
+        decided_by: &[],
         ..SESSION
     },
     CausallyConsistent = "a client that sees a write also sees all that it may depend on (Ahamad and others, 1995)" => Definition {
@@ -428,7 +426,7 @@ table! {
         lacks: "no node replaced or deleted a value that it had stored",
         check: AtEnd(|judge, _| Ok(judge.resurrected(&judge.calls())?.0)),
         kept: |_| "no replaced or deleted value came back".into(),
-        decided_by: &[Decider::Trigger, Decider::OldCopy],
+        decided_by: &[Decider::OldCopy],
         ..PLAIN
     },
     FencingOrder = "a resource refuses a write whose token is older than one it has seen (Kleppmann, 2016)" => Definition {
@@ -436,14 +434,14 @@ table! {
         evidence: Some(Evidence::Fact(Acquired)),
         lacks: "no applied write was made with a lock's token",
         kept: |_| "no accepted write had an older token than the one before".into(),
-        decided_by: &[Decider::Trigger, Decider::Tokens],
+        decided_by: &[Decider::Tokens],
         ..PLAIN
     },
     SiblingsConcurrent = "if a node holds several values of a key, no writer had seen another's (Preguica and others, 2010)" => Definition {
         needs: &[Replaces, Stored],
         evidence: Some(Evidence::Fact(Replaces)),
         lacks: "no stored value has a writer that declares which values it had seen",
-        decided_by: &[Decider::Trigger, Decider::Seen],
+        decided_by: &[Decider::Seen],
         ..PLAIN
     },
     ReadCommitted = "transactions read only what others have committed (Adya and others, 2000)"
@@ -458,7 +456,7 @@ table! {
         needs: &[Consumed],
         lacks: "no record was consumed",
         observations: Facts(&[Consumed]),
-        decided_by: &[Decider::Trigger, Decider::Repetition],
+        decided_by: &[Decider::Repetition],
         ..PLAIN
     },
     EffectOnce = "each acknowledged operation has its effect once, neither never nor twice (ours)" => Definition {
@@ -476,7 +474,6 @@ table! {
     Intent = "each letter stays next to the letters where it was typed (Sun and others, 1998)" => Definition {
         needs: &[Inserted],
         lacks: "no node showed a letter that was typed at another one",
-        decided_by: &[Decider::Trigger],
         ..PLAIN
     },
     StrongConvergence = "nodes with the same changes have the same content, at every moment (Shapiro and others, 2011)" => Definition {
@@ -486,7 +483,7 @@ table! {
         observations: Computed(|judge, property| {
             judge.evidence.observations(property) + u64::from(judge.strong_convergence.compares())
         }),
-        decided_by: &[Decider::Trigger, Decider::Repetition],
+        decided_by: &[Decider::Repetition],
         ..PLAIN
     },
     Authorised = "a device shows a change only if the past that it names gives its author the right (ours)" => Definition {

@@ -6,8 +6,6 @@
 /// A kind of event that the explanation of a violation must contain, besides the events that the checker blames.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Decider {
-    /// The message or the timer on which a node acted in each blamed event.
-    Trigger,
     /// The sender's delivery of the earlier message, which makes the later one depend on it, and the copy that was overtaken.
     Dependency,
     /// The fate of a broadcast on its way to a node that never delivers it.

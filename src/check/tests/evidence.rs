@@ -177,7 +177,16 @@ fn a_write_to_a_store_is_durable_if_a_node_still_holds_it() {
 
 #[test]
 fn every_property_names_the_events_that_decide_it() {
+    // The culprits of these, and the steps that they need, show the whole violation.
+    let need_no_rule = [
+        Property::LeaderAppendOnly,
+        Property::StrongClockCondition,
+        Property::MonotonicWrites,
+        Property::WritesFollowReads,
+        Property::Intent,
+    ];
+
     for property in Property::ALL.iter().flat_map(|property| property.parts()) {
-        assert!(!crate::property::deciders(*property).is_empty(), "{property}");
+        assert_eq!(crate::property::deciders(*property).is_empty(), need_no_rule.contains(property), "{property}");
     }
 }

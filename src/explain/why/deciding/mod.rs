@@ -1,7 +1,7 @@
 //! The events that decide an outcome, although no step may need them.
 //!
 //! A replay finds what a node has acted on, but not what it has
-//! lacked. Each promise therefore names its [`Decider`]s, and the submodules find their events. Some of them explain other
+//! lacked. A property therefore names its [`Decider`]s, and the submodules find their events. Some of them explain other
 //! events too, such as a second payment or a long wait for a lock.
 //!
 //! These events are not among the culprits that a checker reports, because culprits also say whether two runs have the same violation, and
@@ -59,7 +59,6 @@ impl Explainer<'_> {
 
     fn find(&self, decider: Decider, blame: &Blame, causes: &Causes) -> Vec<CausalStep> {
         let steps = match decider {
-            Decider::Trigger => Some(self.triggers(blame)),
             Decider::Dependency => self.dependency(blame.at),
             Decider::Undelivered => self.undelivered(blame.at),
             Decider::Orders => self.orders(blame),
@@ -93,11 +92,7 @@ impl Explainer<'_> {
         found.into_iter().flatten().flatten().collect()
     }
 
-    /// Returns the deliveries and timers in whose handlers the blamed facts were declared.
-    fn triggers(&self, blame: &Blame) -> Vec<CausalStep> {
-        blame.culprits.iter().filter_map(|culprit| self.trigger(*culprit)).collect()
-    }
-
+    /// Returns the delivery or the timer in whose handler a fact was declared.
     fn trigger(&self, event: EventId) -> Option<CausalStep> {
         self.trace.fact(event)?;
         let handler = origin(self.trace, event);
