@@ -4,7 +4,7 @@
 //! machine and the number of threads do not change the results.
 //!
 //! - `--seeds=12` and `--events=1500000` limit the hunts for one cell of the table. `--first=0` is their first seed.
-//! - `--without=habits,blind-walks+habits` chooses the columns.
+//! - `--without=habits,accounts+early-end` chooses the columns.
 //!
 //! A cell has all its events divided by its finds, and in brackets the finds. Without a find, the events are only a lower limit.
 
@@ -93,7 +93,7 @@ fn mechanisms<'a>() -> Vec<&'a str> {
     Tuning::MECHANISMS.iter().map(|(name, _)| *name).collect()
 }
 
-/// Switches off the mechanisms of a column, such as `blind-walks+habits`.
+/// Switches off the mechanisms of a column, such as `accounts+early-end`.
 fn without(column: &str) -> Tuning {
     let mut tuning = Tuning::STANDARD;
     for name in column.split('+') {

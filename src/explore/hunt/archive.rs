@@ -4,7 +4,7 @@
 use super::Draws;
 use super::position::Position;
 use super::shapes::{SHAPES_OF_VIEW, STATE_VIEWS, STEP_VIEWS, VIEWS};
-use pessimist_node::{SimTime, SortedMap};
+use pessimist_node::SortedMap;
 use rand::RngExt;
 use rand::seq::IndexedRandom;
 use std::sync::Arc;
@@ -33,7 +33,6 @@ pub struct Archive {
 #[derive(Clone, Default)]
 struct Cell {
     position: Option<Arc<Position>>,
-    time: SimTime,
     /// The number of runs that have reached the shape on their own, and the number of walks that have begun at this state.
     arrivals: u32,
     uses: u32,
@@ -84,13 +83,12 @@ impl Archive {
         visits.steps.into_iter().for_each(|kind| *self.steps.entry(kind).or_default() += 1);
         let mut new_shapes = 0;
         for (position, mut shapes) in visits.states {
-            let time = position.run.now();
             shapes.retain(|shape| self.wants(*shape));
             self.bytes += if shapes.is_empty() { 0 } else { position.estimated_bytes() };
             let position = Arc::new(position);
             for shape in shapes {
                 let cell = &mut self.cells[shape];
-                (cell.time, cell.uses) = (time, 0);
+                cell.uses = 0;
                 if cell.position.replace(position.clone()).is_none() {
                     self.known[shape / SHAPES_OF_VIEW].push(shape);
                     new_shapes += 1;
@@ -106,13 +104,12 @@ impl Archive {
     }
 
     /// Returns the state with the rarest and least used of 8 to 256 random shapes. In a view with few shapes, a rare one means more.
-    pub fn choose(&mut self, busy_until: SimTime, late_factor: u64, draws: &mut Draws) -> Option<Arc<Position>> {
+    pub fn choose(&mut self, draws: &mut Draws) -> Option<Arc<Position>> {
         let views = &self.known[if draws.random() { STEP_VIEWS } else { STATE_VIEWS }];
         let dullness = |shape: &&usize| {
-            let Cell { arrivals, uses, time, .. } = self.cells[**shape];
+            let Cell { arrivals, uses, .. } = self.cells[**shape];
             let in_view = self.known[**shape / SHAPES_OF_VIEW].len() as u64;
-            let factor = if time > busy_until { late_factor } else { 1 };
-            u64::from(arrivals + 1) * u64::from(uses + 1) * in_view * factor
+            u64::from(arrivals + 1) * u64::from(uses + 1) * in_view
         };
         let count = 8 << draws.random_range(0..6);
         let shape = *(0..count).filter_map(|_| views.choose(draws)?.choose(draws)).min_by_key(dullness)?;

@@ -7,7 +7,7 @@
 use super::model::Model;
 use super::position::Position;
 use super::workload::Entries;
-use super::{Draws, Tuning, tapered};
+use super::{Draws, Tuning};
 use crate::failure::Purpose;
 use pessimist_check::{Claim, Ruling, is_end};
 use pessimist_node::SortedMap;
@@ -32,7 +32,6 @@ pub struct CalmEnds<'a> {
     claims: Vec<&'a Claim>,
     /// The events that each account has paid for.
     spent: SortedMap<Account, u64>,
-    can_end_workload: bool,
     tuning: Tuning,
 }
 
@@ -54,8 +53,8 @@ pub struct Rest {
 }
 
 impl<'a> CalmEnds<'a> {
-    pub fn new(claims: Vec<&'a Claim>, can_end_workload: bool, tuning: Tuning) -> Self {
-        CalmEnds { spent: SortedMap::new(), claims, can_end_workload, tuning }
+    pub fn new(claims: Vec<&'a Claim>, tuning: Tuning) -> Self {
+        CalmEnds { spent: SortedMap::new(), claims, tuning }
     }
 
     pub fn are_needed(&self) -> bool {
@@ -100,7 +99,7 @@ impl<'a> CalmEnds<'a> {
     }
 
     pub fn first_rest(&mut self, mut position: Position, account: Account, model: &Model, draws: &mut Draws) -> Rest {
-        if self.can_end_workload && draws.random_ratio(self.tuning.idle_rests_percent, 100) {
+        if self.tuning.ends_workload && draws.random_ratio(4, 5) {
             position.end_workload(Entries::All);
         }
         if draws.random() {
@@ -125,4 +124,11 @@ impl Rest {
         }
         Some(Rest { position: Arc::new(position), steps: 3 * self.steps, account: self.account })
     }
+}
+
+/// Counts the first 200,000 events in full, and a quarter of the later ones (our choice).
+/// Unsuspected rests get their share of this number, because they seldom find a bug late.
+fn tapered(events: u64) -> u64 {
+    let early = events.min(200_000);
+    early + (events - early) / 4
 }

@@ -12,7 +12,6 @@ use pessimist_node::SimTime;
 use pessimist_scenario::{CheckedRun, Failure, PausedRun, Runner, caught, is_round_over, play_round};
 use rand::RngExt;
 use std::cell::RefCell;
-use std::ops::Range;
 use std::rc::Rc;
 use std::sync::Arc;
 
@@ -25,9 +24,6 @@ const LONG_WALKS: u32 = 40;
 
 /// The length of a blind walk, as a multiple of that of a guided one: our choice.
 const BLIND_FACTOR: u32 = 6;
-
-/// The steps of a brief walk, which lets a run rest soon after a fault. Our choice.
-const BRIEF_STEPS: Range<u32> = 2..20;
 
 pub enum Start {
     /// A kept state or a new run, and the walk's random numbers.
@@ -47,7 +43,6 @@ pub struct Generation<'a> {
     pub has_invariants: bool,
     /// Whether a rest may follow a walk.
     pub can_rest: bool,
-    pub can_end_workload: bool,
 }
 
 /// A walk that has ended.
@@ -91,11 +86,7 @@ impl Generation<'_> {
         };
         let steps = self.steps(kept.is_none(), &mut draws);
         let position = kept.as_ref().map_or_else(|| self.new_run(&mut draws), |kept| kept.fork());
-        let workload_end = if self.can_end_workload && self.tuning.stops_writes {
-            draw_end(kept.is_none(), &mut draws)
-        } else {
-            None
-        };
+        let workload_end = if self.tuning.ends_workload { draw_end(kept.is_none(), &mut draws) } else { None };
 
         let mut walk = Walk::new(position, steps, self.is_guided, self.tuning, draws);
         walk.workload_end = workload_end;
@@ -103,10 +94,6 @@ impl Generation<'_> {
     }
 
     fn steps(&self, is_new_run: bool, draws: &mut Draws) -> u32 {
-        if self.can_rest && !is_new_run && draws.random_ratio(self.tuning.brief_percent, 100) {
-            return draws.random_range(BRIEF_STEPS);
-        }
-
         // Few walks are long. They reach what only happens late, such as a snapshot.
         let doublings = if draws.random_ratio(1, LONG_WALKS) { 8 } else { 3 + u32::from(is_new_run) };
         let steps = STEPS << draws.random_range(0..doublings);

@@ -1,6 +1,5 @@
 //! The [shapes](super::shapes) that one run has had, and the past of each node that is needed to find its next ones.
 
-use super::Tuning;
 use super::shapes::{SHAPES_OF_VIEW, Seen, VIEWS, state_shapes, step_shapes};
 use pessimist_node::{NodeId, SimTime};
 use pessimist_scenario::{Arrival, SteeredRun, mix};
@@ -29,12 +28,12 @@ impl History {
     }
 
     /// Looks at a node after its step. Returns a hash of its changes; 0 if it has none.
-    pub fn update(&mut self, run: &dyn SteeredRun, node: NodeId, salt: u64, tuning: &Tuning) -> u64 {
+    pub fn update(&mut self, run: &dyn SteeredRun, node: NodeId, salt: u64) -> u64 {
         let own = &mut self.nodes[node.index()];
         if !run.is_up(node) {
             own.last_crash = run.now();
         }
-        own.seen.update(&run.outline(node), salt, tuning)
+        own.seen.update(&run.outline(node), salt)
     }
 
     /// Returns the shapes that the run has for the first time after a step of this kind. `old` is the step's message, if that was held.

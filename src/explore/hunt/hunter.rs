@@ -1,7 +1,6 @@
-//! The loop of a hunt. It shares the events among four kinds of runs:
+//! The loop of a hunt. It shares the events among three kinds of runs:
 //!
-//! - Short walks from rare states, which find deep bugs of safety.
-//! - Long, blind walks with many faults. They look at no state, so they are faster, and find shallow bugs in large clusters.
+//! - Walks from rare states, which find deep bugs of safety. A blind hunt looks at no state, and begins each walk with a new run.
 //! - Walks with a [calm end](super::calm_ends), which check liveness too.
 //! - The scenario's own runs with other seeds, so that a hunt finds what a sweep finds.
 
@@ -11,8 +10,8 @@ use super::find::{Confirmation, Find};
 use super::generation::{Generation, Start, Walked};
 use super::model::Model;
 use super::plan::{Plan, Planned, SEEDS, is_checked, with_ending_calls};
-use super::workload::{busy_until, can_end_early};
-use super::{Draws, GENERATION, Hunt, HuntDetails, Hunted, Tuning, tapered};
+use super::workload::can_end_early;
+use super::{Draws, GENERATION, Hunt, HuntDetails, Hunted, Tuning};
 use crate::failure::{Grounds, Purpose, is_endless, leader_note};
 use crate::first_failure::judge_in_turns;
 use crate::shrink::{Keep, counted_events};
@@ -55,10 +54,9 @@ pub fn hunt_with_tuning(
     let at_end: Vec<&Claim> = at_end.filter(|claim| !Purpose::Unfinished.checks(claim)).collect();
 
     let confirmation = Confirmation { registry, scenario, model: &model };
-    let can_end_workload = can_end_early(&confirmation);
+    let tuning = Tuning { ends_workload: tuning.ends_workload && can_end_early(&confirmation), ..tuning };
     let mut hunter = Hunter {
-        calm_ends: CalmEnds::new(at_end, can_end_workload, tuning),
-        can_end_workload,
+        calm_ends: CalmEnds::new(at_end, tuning),
         confirmation,
         bare: &bare,
         bare_runner: &*bare_runner,
@@ -68,7 +66,6 @@ pub fn hunt_with_tuning(
         has_read_clock: false,
         draws: Draws::seed_from_u64(hunt.seed),
         archive: Arc::new(Archive::new(hunt.seed)),
-        blind_archive: Arc::new(Archive::new(hunt.seed)),
         grounds: Mutex::new(Grounds::new(scenario, Purpose::Hunt)),
         spent: Spent::default(),
         hunted: Hunted::default(),
@@ -104,12 +101,9 @@ struct Hunter<'a> {
     bare: &'a Scenario,
     bare_runner: &'a dyn Runner,
     calm_ends: CalmEnds<'a>,
-    can_end_workload: bool,
     has_read_clock: bool,
     draws: Draws,
     archive: Arc<Archive>,
-    /// The archive of blind walks. It has no states, and only counts the kinds of steps.
-    blind_archive: Arc<Archive>,
     grounds: Mutex<Grounds>,
     spent: Spent,
     hunted: Hunted,
@@ -120,8 +114,6 @@ struct Hunter<'a> {
 #[derive(Default)]
 struct Spent {
     walks: u64,
-    /// The part of `walks` that no archive has guided.
-    blind_walks: u64,
     seeds: u64,
     /// The number of the scenario's own runs.
     own_runs: u64,
@@ -183,8 +175,7 @@ impl Hunter<'_> {
 
     /// Runs a generation of walks, and learns from them.
     fn walk(&mut self) -> Result<(), Trouble> {
-        let is_blind_due = self.spent.blind_walks * 100 < tapered(self.spent.walks) * self.tuning.blind_percent;
-        let is_guided = self.hunt.guided && self.can_copy_runs() && !is_blind_due;
+        let is_guided = self.hunt.guided && self.can_copy_runs();
         let count = if is_guided { GENERATION } else { GENERATION / 8 };
         let starts: Vec<Start> = (0..count.min(self.runs_left())).map(|_| self.start(is_guided)).collect();
 
@@ -192,7 +183,7 @@ impl Hunter<'_> {
         for (mut walked, mut judged) in self.run(&starts, is_guided) {
             let missed = std::mem::take(&mut judged.missed);
             let fails = self.count(judged, walked.events)?;
-            self.learn(&mut walked, is_guided);
+            self.learn(&mut walked);
             if fails {
                 self.keep(self.confirmation.repeat(&walked));
             } else if let Some(account) = self.calm_ends.account_for(&missed, self.spent.walks) {
@@ -250,12 +241,11 @@ impl Hunter<'_> {
         let generation = Generation {
             runner: self.bare_runner,
             model: self.confirmation.model,
-            archive: if is_guided { &self.archive } else { &self.blind_archive },
+            archive: &self.archive,
             tuning: self.tuning,
             is_guided,
             has_invariants: self.bare.expect.iter().any(|it| matches!(it.claim, Claim::Always(_))),
             can_rest: self.calm_ends.are_needed() && self.can_copy_runs(),
-            can_end_workload: self.can_end_workload,
         };
         generation.run(starts, &|run| self.judge(self.bare, run))
     }
@@ -267,23 +257,14 @@ impl Hunter<'_> {
 
     fn start(&mut self, is_guided: bool) -> Start {
         let is_new = !is_guided || self.draws.random_ratio(1, NEW_RUNS);
-        let busy_until = busy_until(self.confirmation.scenario);
-        let kept = if is_new {
-            None
-        } else {
-            exclusive(&mut self.archive).choose(busy_until, self.tuning.late_factor, &mut self.draws)
-        };
+        let kept = if is_new { None } else { exclusive(&mut self.archive).choose(&mut self.draws) };
         Start::Walk(kept, Box::new(Draws::from_rng(&mut self.draws)))
     }
 
-    fn learn(&mut self, walked: &mut Walked, is_guided: bool) {
+    fn learn(&mut self, walked: &mut Walked) {
         self.has_read_clock |= walked.has_read_clock;
         self.spent.walks += walked.events.max(1);
-        if !is_guided {
-            self.spent.blind_walks += walked.events.max(1);
-            exclusive(&mut self.blind_archive).add(std::mem::take(&mut walked.visits));
-            return;
-        }
+
         let new_shapes = exclusive(&mut self.archive).add(std::mem::take(&mut walked.visits));
         if new_shapes > 0 {
             self.hunted.features += new_shapes;

@@ -9,7 +9,7 @@
 //! | `hunter`, `generation` | the shares of walks, of walks with a calm end, and of the scenario's own runs |
 //! | `calm_ends` | the claims that only the end of a run can break |
 //! | `workload` | the early end of the clients' operations |
-//! | `tuning` | the use of each mechanism that a hunt could do without |
+//! | `tuning` | the switches for the benchmark |
 //! | `plan`, `find` | a walk as an ordinary scenario |
 //!
 //! The archive does not change while a generation of walks runs, and then learns from them in order. All limits count events and not
@@ -117,11 +117,4 @@ pub fn hunt_with_details(
     ask: &(dyn Fn() -> bool + Sync),
 ) -> Result<(Hunted, HuntDetails), Trouble> {
     hunt_with_tuning(registry, (scenario, runner), hunt, Tuning::STANDARD, most_events, ask)
-}
-
-/// Counts the first 200,000 events in full, and a quarter of the later ones (our choice).
-/// Unguided runs get their share of this number, because they seldom find a bug late.
-fn tapered(events: u64) -> u64 {
-    let early = events.min(200_000);
-    early + (events - early) / 4
 }

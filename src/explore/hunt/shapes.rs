@@ -4,7 +4,6 @@
 //!   all fields, almost every state would be new. Nobody says which fields matter, so each view has random ones.
 //! - A view of steps sees a node's last step or its last two, with the fields that they have changed: "an Accept has lowered the vote".
 
-use super::Tuning;
 use pessimist_scenario::{Outline, Part, mix};
 use std::ops::Range;
 use std::sync::Arc;
@@ -30,18 +29,13 @@ struct Field {
     part: Part,
     /// A bit for each view that has this field.
     views: u64,
-    /// The highest number that it has had. A smaller one is rare, unless the field is a counter.
-    highest: i64,
-    /// Two sets of views. In the first, its number is above the previous field, or below its own past.
-    /// In the second, it is below the previous field.
-    comparisons: [u64; 2],
     is_present: bool,
 }
 
 impl Seen {
     /// Takes a node's current outline. Returns a hash of which fields have grown, shrunk or changed; 0 if none has. `salt` decides which
     /// views have which fields.
-    pub fn update(&mut self, outline: &Outline, salt: u64, tuning: &Tuning) -> u64 {
+    pub fn update(&mut self, outline: &Outline, salt: u64) -> u64 {
         let hash = outline.iter().fold(0, |hash, (path, part)| match *part {
             Part::Number(number) => mix(hash ^ path, number as u64),
             Part::Word(word) => mix(mix(hash ^ path, 1), word),
@@ -58,14 +52,7 @@ impl Seen {
             let index = fields.binary_search_by_key(&path, |field| field.path).unwrap_or_else(|index| {
                 fields.insert(
                     index,
-                    Field {
-                        path,
-                        part: Part::Word(path),
-                        views: views_of(path, salt),
-                        highest: i64::MIN,
-                        comparisons: [0; 2],
-                        is_present: true,
-                    },
+                    Field { path, part: Part::Word(path), views: views_of(path, salt), is_present: true },
                 );
                 index
             });
@@ -74,11 +61,7 @@ impl Seen {
                 changes ^= mix(path, relation(part, Some(field.part)));
             }
             (field.part, field.is_present) = (part, true);
-            if let Part::Number(number) = part {
-                field.highest = field.highest.max(number);
-            }
         }
-        compare_numbers(fields, tuning);
         changes
     }
 
@@ -90,20 +73,6 @@ impl Seen {
     }
 }
 
-/// Compares each number of a node with its past, and with the previous number in each view.
-fn compare_numbers(fields: &mut [Field], tuning: &Tuning) {
-    let mut previous = [None; VIEWS];
-    for field in fields.iter_mut().filter(|field| field.is_present) {
-        let Part::Number(number) = field.part else { continue };
-        field.comparisons = [if number < field.highest { field.views & tuning.views_with_past } else { 0 }, 0];
-        for view in each_view(field.views & tuning.views_with_previous) {
-            let previous = previous[view].replace(number).unwrap_or(number);
-            field.comparisons[0] |= u64::from(number > previous) << view;
-            field.comparisons[1] |= u64::from(number < previous) << view;
-        }
-    }
-}
-
 /// Returns the views that have a field. By our choice, a view has between a fifth and a third of the fields.
 fn views_of(path: u64, salt: u64) -> u64 {
     let has = |view: &usize| mix(mix(path, salt), *view as u64) % 100 < 15 + *view as u64 / 4;
@@ -112,43 +81,17 @@ fn views_of(path: u64, salt: u64) -> u64 {
 
 /// Iterates over the numbers of the shapes of two nodes, one for each view.
 pub fn state_shapes(one: &Seen, other: &Seen) -> impl Iterator<Item = usize> + use<> {
-    let mut hashes = ViewHashes::default();
+    // A view's hash combines those of its fields, in any order.
+    let mut hashes = [0; VIEWS];
     for (index, field) in one.fields.iter().enumerate().filter(|(_, field)| field.is_present) {
-        let relation = mix(field.path, relation(field.part, other.part(field.path, index)));
-        if let Part::Number(_) = field.part {
-            let [above, below] = field.comparisons;
-            hashes.add(field.views & !(above | below), mix(relation, 0));
-            hashes.add(above, mix(relation, 1));
-            hashes.add(below, mix(relation, u64::MAX));
-        } else {
-            hashes.add(field.views, relation);
+        let hash = mix(field.path, relation(field.part, other.part(field.path, index)));
+        for view in each_view(field.views) {
+            hashes[view] ^= hash;
         }
     }
-    STATE_VIEWS.map(move |view| shape(view, hashes.0[view / 8] >> (view % 8 * 8)))
+
+    STATE_VIEWS.map(move |view| shape(view, hashes[view]))
 }
-
-/// A hash of one byte for each view. Eight share a word, so that they change together.
-#[derive(Default)]
-struct ViewHashes([u64; VIEWS / 8]);
-
-impl ViewHashes {
-    fn add(&mut self, views: u64, hash: u64) {
-        for (word, bits) in self.0.iter_mut().zip(views.to_le_bytes()).skip(STATE_VIEWS.start / 8) {
-            *word ^= BITS_AS_BYTES[usize::from(bits)] * (hash % 256);
-        }
-    }
-}
-
-/// Spreads the 8 bits of an index over 8 bytes: 0b101 becomes 0x01_00_01.
-static BITS_AS_BYTES: [u64; 256] = {
-    let mut words = [0; 256];
-    let mut byte = 1;
-    while byte < 256 {
-        words[byte] = words[byte / 2] << 8 | (byte as u64 & 1);
-        byte += 1;
-    }
-    words
-};
 
 /// Returns the shapes of a kind of step, alone and after another kind. There are many, so each takes half of the views of steps.
 pub fn step_shapes(kind: u64, before: u64) -> [usize; 2] {

@@ -15,8 +15,6 @@ pub struct Style {
     habits: Option<u64>,
     /// On average, one in this many rare kinds of steps has a habit.
     kinds_for_habit: u32,
-    /// The percentage of messages that are held whatever the filter.
-    pub random_holds: u32,
     /// Whether crashes are so short that they lose only memory, and the protocol keeps making progress.
     pub restarts_at_once: bool,
 }
@@ -47,12 +45,7 @@ impl Style {
             kinds_for_habit: if draws.random() { 1 } else { 5 },
             pace: if is_guided { 10 } else { 4 } << draws.random_range(0..4),
             weights,
-            random_holds: if draws.random_ratio(tuning.random_holds_percent, 100) {
-                [10, 30, 50][draws.random_range(0..3)]
-            } else {
-                0
-            },
-            habits: draws.random_ratio(tuning.habits_percent, 100).then(|| draws.random()),
+            habits: (tuning.has_habits && draws.random()).then(|| draws.random()),
         }
     }
 

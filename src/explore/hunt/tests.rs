@@ -35,7 +35,6 @@ fn walks(fields: &str) -> Vec<Trace> {
         is_guided: false,
         has_invariants: false,
         can_rest: true,
-        can_end_workload: true,
     };
     let mut traces = Vec::new();
     let mut all = generation.run(&starts, &|run| ends(&run.unwrap().judge));

@@ -42,7 +42,6 @@ pub struct Walk {
     /// The number of its last steps that are calm, so that hidden damage shows.
     calm_steps: u32,
     draws: Draws,
-    tuning: Tuning,
     style: Style,
     filter: Filter,
     move_due: Option<Move>,
@@ -71,7 +70,6 @@ impl Walk {
             is_guided,
             steps_left: steps,
             calm_steps: if draws.random() { steps / 4 } else { 0 },
-            tuning,
             style,
             filter: filter.unwrap_or_else(|| Filter::new(position.notes.actor, &mut draws)),
             move_due: (position.events > 0 && draws.random_ratio(2, 3)).then(|| style.choose(draws.random())),
@@ -146,9 +144,7 @@ impl Walk {
     /// Decides about the next arrival. Returns whether it is held.
     fn holds(&mut self, message: Arrival, model: &Model) -> bool {
         let step = self.held_steps.get(&(message.sent, message.from));
-        let is_blocked = step.is_some_and(|percent| self.draws.random_ratio(*percent, 100))
-            || self.blocks(&message)
-            || self.steps_left > self.calm_steps && self.draws.random_ratio(self.style.random_holds, 100);
+        let is_blocked = step.is_some_and(|percent| self.draws.random_ratio(*percent, 100)) || self.blocks(&message);
         if is_blocked && (self.filter.loses || !model.has_late_messages) && self.position.lose(message, model) {
             return false;
         }
@@ -181,11 +177,8 @@ impl Walk {
         notes.actor = node;
         let is_server = self.servers.contains(&node);
         let may_have_changed = is_server && !step.is_passive;
-        let changes = if may_have_changed && self.is_guided {
-            notes.history.update(&**run, node, archive.salt, &self.tuning)
-        } else {
-            0
-        };
+        let changes =
+            if may_have_changed && self.is_guided { notes.history.update(&**run, node, archive.salt) } else { 0 };
         let kind = mix(step.kind, changes);
         self.visits.steps.push(kind);
         if changes != 0 {

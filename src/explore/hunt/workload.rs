@@ -1,4 +1,4 @@
-//! The times of a scenario's workload, and its early end.
+//! The early end of a scenario's workload.
 //!
 //! Most bugs need few operations. Further ones cost events, repair damage, and make every state look new. So some walks end the workload.
 
@@ -6,7 +6,7 @@ use super::Draws;
 use super::find::Confirmation;
 use super::plan::{Planned, is_open};
 use crate::failure::Purpose;
-use pessimist_check::{Claim, Since, State};
+use pessimist_check::{Claim, State};
 use pessimist_kernel::{Action, Law, Plan, Rule, Trigger};
 use pessimist_node::SimTime;
 use pessimist_scenario::Scenario;
@@ -83,40 +83,10 @@ pub fn draw_end(is_new_run: bool, draws: &mut Draws) -> Option<u64> {
     }
 }
 
-/// Returns the time after which a fault is unlikely to break a claim.
-pub fn busy_until(scenario: &Scenario) -> SimTime {
-    let moments =
-        scenario.expect.iter().map(|it| moment_of(&it.claim, &scenario.plan).unwrap_or(scenario.plan.until));
-    moments.max().unwrap_or(scenario.plan.until).min(end_of_plans(&scenario.plan))
-}
-
-/// Returns the time from which a condition only has to be true once.
-fn moment_of(claim: &Claim, plan: &Plan) -> Option<SimTime> {
-    let Claim::Eventually { that: State::Meets(_), after: Some(Since::Beginning(label)), .. } = claim else {
-        return None;
-    };
-    match plan.rules.iter().find(|rule| rule.name() == Some(label.as_str()))?.trigger {
-        Trigger::At(time) => Some(time),
-        _ => None,
-    }
-}
-
-/// Returns the time after which the scenario plans nothing, if it has a repeating workload. Otherwise returns the end of the run.
-fn end_of_plans(plan: &Plan) -> SimTime {
-    if periods(plan).is_empty() {
-        return plan.until;
-    }
-
-    let end = |rule: &Rule| match rule.trigger {
-        Trigger::At(until) | Trigger::Every { until, .. } | Trigger::Loop { until, .. } => until,
-        Trigger::On { .. } | Trigger::Event { .. } => plan.until,
-    };
-    plan.rules.iter().map(end).max().unwrap_or(plan.until)
-}
-
 /// Returns whether the workload repeats, and all its repeating entries begin and end together.
 fn has_one_phase(plan: &Plan) -> bool {
-    let mut periods = periods(plan);
+    let mut periods: Vec<_> =
+        plan.rules.iter().filter(|rule| rule.action.asker().is_some()).filter_map(period).collect();
     periods.dedup();
     periods.len() == 1
 }
@@ -127,8 +97,4 @@ pub fn period(rule: &Rule) -> Option<(SimTime, SimTime)> {
         Trigger::Every { from, until, .. } | Trigger::Loop { from, until, .. } => Some((from, until)),
         _ => None,
     }
-}
-
-fn periods(plan: &Plan) -> Vec<(SimTime, SimTime)> {
-    plan.rules.iter().filter(|rule| rule.action.asker().is_some()).filter_map(period).collect()
 }
