@@ -24,7 +24,6 @@ mod rows;
 mod values;
 
 pub use drawing::Glyphs;
-pub use values::{brief, tidy};
 
 use crate::replay::{Goal, Needs, Steps};
 use crate::why::{CausalStep, Explainer, Replayer};

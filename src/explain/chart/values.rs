@@ -3,8 +3,7 @@
 use super::fields::takes_back;
 use crate::why::{AGES, IDENTIFIERS, RESULTS};
 use pessimist_node::SharedSort;
-use pessimist_trace::{Change, Tree, cut, width};
-pub use pessimist_trace::{brief, tidy};
+use pessimist_trace::{Change, Tree, brief, cut, tidy, width};
 
 /// Maximum width of a value, and maximum number of fields of a message: our choice.
 const WIDEST: usize = 20;

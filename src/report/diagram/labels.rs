@@ -1,9 +1,9 @@
 //! The label of a message: its kind, a client's value in it, and the field that matters most.
 
 use super::conventions::{Colour, Conventions};
-use pessimist_explain::{AGES, IDENTIFIERS, RESULTS, brief};
+use pessimist_explain::{AGES, IDENTIFIERS, RESULTS};
 use pessimist_node::{EventId, SharedSort};
-use pessimist_trace::{Trace, Tree, cut, plain, value_words, width};
+use pessimist_trace::{Trace, Tree, brief, cut, plain, value_words, width};
 use std::cmp::Reverse;
 
 /// Maximum width of a value, and maximum number of details in a label: our choice.

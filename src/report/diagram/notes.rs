@@ -1,11 +1,10 @@
 //! Short words for what happens at a node. They stand on its lane, so they leave out its name.
 
 use super::labels::named_value;
-use pessimist_explain::tidy;
 use pessimist_node::{
     Datum, EventId, Fact, Fault, Op, OperationId, Outcome, SimTime, bare, clock_words, leader_words, side_by_side,
 };
-use pessimist_trace::{Change, EventKind, Trace, event_words, operation_words, plain, result_words, width};
+use pessimist_trace::{Change, EventKind, Trace, event_words, operation_words, plain, result_words, tidy, width};
 
 /// Maximum width of a short note. Our choice: a longer change would be a dump.
 const WIDEST: usize = 34;

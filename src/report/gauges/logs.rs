@@ -1,9 +1,9 @@
 //! The gauge of a node's log, or of a chain in its state.
 
 use super::{Detail, Gauge, Kind};
-use pessimist_explain::{History, brief};
+use pessimist_explain::History;
 use pessimist_node::{Cluster, EventId, GuessedLog, NodeId};
-use pessimist_trace::{Trace, Tree, operation_words};
+use pessimist_trace::{Trace, Tree, brief, operation_words};
 
 /// Maximum number of entries in a gauge. Our choice: as many as fit on a wide screen.
 const MOST_ENTRIES: u64 = 20;
