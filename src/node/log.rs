@@ -81,11 +81,6 @@ impl<T: Clone> Log<T> {
                 self.tail = Arc::new(tail);
             }
         }
-        self.close_full_parts();
-    }
-
-    /// Turns a full tail into a chunk, and enough chunks into a block.
-    fn close_full_parts(&mut self) {
         if self.tail.len() == LOG_CHUNK {
             self.chunks.push(std::mem::take(&mut self.tail));
         }
@@ -170,13 +165,7 @@ impl<T: Clone> FromIterator<T> for Log<T> {
 
 impl<T: Clone> Extend<T> for Log<T> {
     fn extend<I: IntoIterator<Item = T>>(&mut self, entries: I) {
-        // Fill a chunk at a time, because the test whether it is shared costs more than an entry.
-        let mut entries = entries.into_iter().fuse().peekable();
-        while entries.peek().is_some() {
-            let room = LOG_CHUNK - self.tail.len();
-            Arc::make_mut(&mut self.tail).extend(entries.by_ref().take(room));
-            self.close_full_parts();
-        }
+        entries.into_iter().for_each(|entry| self.push(entry));
     }
 }
 
@@ -250,7 +239,6 @@ mod tests {
     #[derive(Clone, Debug)]
     enum Step {
         Push(usize),
-        Extend(usize),
         Truncate(usize),
         Set(usize),
         Clone,
@@ -259,7 +247,6 @@ mod tests {
     fn step() -> impl Strategy<Value = Step> {
         prop_oneof![
             (1usize..5000).prop_map(Step::Push),
-            (0usize..5000).prop_map(Step::Extend),
             (0usize..10_000).prop_map(Step::Truncate),
             (0usize..10_000).prop_map(Step::Set),
             Just(Step::Clone),
@@ -275,7 +262,6 @@ mod tests {
             for (index, step) in steps.into_iter().enumerate() {
                 match step {
                     Step::Push(count) => (0..count).for_each(|n| { log.push(n * index); vector.push(n * index); }),
-                    Step::Extend(count) => { log.extend(0..count); vector.extend(0..count); }
                     Step::Truncate(len) => { log.truncate(len); vector.truncate(len); }
                     Step::Set(at) if at < vector.len() => { log.set(at, 7); vector[at] = 7; }
                     Step::Set(_) => {}

@@ -1,10 +1,9 @@
 //! A key-value store that many protocols use.
 
 use super::words;
-use pessimist_node::{Datum, Fact, Key, Log, Op, Outcome};
+use pessimist_node::{Datum, Fact, Key, Log, Op, Outcome, SortedMap};
 use serde::{Serialize, Serializer};
 use std::collections::{BTreeMap, BTreeSet};
-use std::iter::Peekable;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(transparent)]
@@ -40,22 +39,6 @@ impl Serialize for Held {
 pub const DONE: Outcome = Outcome::Ok(Datum::Absent);
 
 impl Store {
-    /// Returns the store after these operations. Consecutive appends to one list are made at once, so a long log takes little time.
-    pub(crate) fn from_operations<'a>(ops: impl Iterator<Item = &'a Op>) -> Store {
-        let mut store = Store::default();
-        let mut ops = ops.peekable();
-        while let Some(op) = ops.next() {
-            store.execute(op);
-
-            if let Op::Append(key, _) = op
-                && let Some(Held::List(items)) = store.0.get_mut(key)
-            {
-                items.extend(std::iter::from_fn(|| take_append(&mut ops, key)));
-            }
-        }
-        store
-    }
-
     pub fn get(&self, key: &Key) -> Datum {
         self.0.get(key).map(Held::datum).unwrap_or_default()
     }
@@ -87,8 +70,27 @@ impl Store {
     /// Returns the keys whose values differ between two stores, except for keys that hold a list in either store.
     pub fn differing(&self, other: &Store) -> BTreeSet<Key> {
         let differs = |key: &&Key| self.0.get(*key) != other.0.get(*key);
-        let keys = self.0.keys().chain(other.0.keys());
-        keys.filter(|key| !self.holds_list(key) && !other.holds_list(key)).filter(differs).cloned().collect()
+        let keys = self.0.keys().chain(other.0.keys()).filter(differs);
+        keys.filter(|key| !self.holds_list(key) && !other.holds_list(key)).cloned().collect()
+    }
+
+    /// Undoes the last operations, if each has appended to a list that had items before. Otherwise changes nothing, and returns false.
+    pub(crate) fn undo_appends<'a>(&mut self, ops: impl Iterator<Item = &'a Op>) -> bool {
+        let mut counts: SortedMap<&Key, usize> = SortedMap::new();
+        for op in ops {
+            let Op::Append(key, _) = op else { return false };
+            *counts.entry(key).or_default() += 1;
+        }
+
+        let mut earlier = self.clone();
+        for (key, count) in counts {
+            match earlier.0.get_mut(key) {
+                Some(Held::List(items)) if items.len() > count => items.truncate(items.len() - count),
+                _ => return false,
+            }
+        }
+        *self = earlier;
+        true
     }
 
     fn holds_list(&self, key: &Key) -> bool {
@@ -148,32 +150,30 @@ impl Store {
     }
 }
 
-/// Takes the next operation if it appends to this key, and returns its value.
-fn take_append<'a>(ops: &mut Peekable<impl Iterator<Item = &'a Op>>, wanted: &Key) -> Option<Datum> {
-    match *ops.peek()? {
-        Op::Append(key, value) if key == wanted => {
-            ops.next();
-            Some(value.clone())
-        }
-        _ => None,
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
 
     #[test]
-    fn a_rebuilt_store_equals_one_that_has_executed_each_operation() {
-        let append = |key: &str, value| Op::Append(key.into(), Datum::Int(value));
-        let mut ops: Vec<Op> = (0..70).map(|value| append("a", value)).collect();
-        ops.extend([append("b", 1), append("a", 2), Op::Take("a".into()), append("a", 3)]);
-        ops.extend([Op::Put("b".into(), Datum::Int(4)), append("b", 5), append("b", 6)]);
+    fn undone_appends_leave_the_store_that_was_there_before() {
+        let append = |key: &str| Op::Append(key.into(), Datum::Int(1));
+        let put = Op::Put("b".into(), Datum::Int(4));
+        let ops = [append("a"), append("b"), append("a"), append("b"), put, append("b"), append("a")];
+        let after = |count: usize| {
+            let mut store = Store::default();
+            ops[..count].iter().for_each(|op| _ = store.execute(op));
+            store
+        };
 
-        let mut store = Store::default();
-        for (index, op) in ops.iter().enumerate() {
-            store.execute(op);
-            assert_eq!(Store::from_operations(ops[..=index].iter()), store);
+        let mut undone = Vec::new();
+        for end in 1..=ops.len() {
+            for start in 0..end {
+                let mut store = after(end);
+                let is_undone = store.undo_appends(ops[start..end].iter());
+                assert_eq!(store, after(if is_undone { start } else { end }));
+                undone.extend(is_undone.then_some(start..end));
+            }
         }
+        assert_eq!(undone, [2..3, 2..4, 3..4, 6..7]);
     }
 }

@@ -245,24 +245,32 @@ impl Database {
 
     /// Writes entries to the log, and replaces everything from index `first` on.
     pub(super) fn append(&mut self, ctx: &mut Ctx, first: Index, entries: Vec<Arc<Entry>>) {
-        let last = self.kept.last().index;
+        let replaced_log = (first <= self.kept.last().index).then(|| self.kept.log.clone());
         self.write(ctx, Write::Entries { first, entries: entries.clone() });
         ctx.sync();
-        if first <= last {
+        if let Some(log) = replaced_log {
             ctx.observe(Fact::Truncated { index: first });
-            self.take_back(ctx, first);
+            self.take_back(ctx, &log, first);
         }
         for (index, entry) in (first..).zip(&entries) {
             ctx.observe(entry.appended(index));
         }
     }
 
-    /// Undoes all writes from an index on, by rebuilding the store from the entries before it.
-    fn take_back(&mut self, ctx: &mut Ctx, first: Index) {
+    /// Undoes all writes of a log from an index on.
+    fn take_back(&mut self, ctx: &mut Ctx, log: &Log<Arc<Entry>>, first: Index) {
         let kept = (first as usize - 1).min(self.outcomes.len());
+        let undone = log.iter_from(kept).take(self.outcomes.len() - kept);
         self.outcomes.truncate(kept);
-        let rebuilt = Store::from_operations(self.kept.log.iter().take(kept).map(|entry| &entry.op));
-        let before = std::mem::replace(&mut self.store, rebuilt);
+        if self.store.undo_appends(undone.map(|entry| &entry.op)) {
+            return;
+        }
+
+        // An overwritten value is only in the log, so rebuild the store from the entries that stay.
+        let before = std::mem::take(&mut self.store);
+        self.kept.log.iter().take(kept).for_each(|entry| {
+            self.store.execute(&entry.op);
+        });
         self.store.differing(&before).iter().for_each(|key| ctx.observe(self.store.stored(key)));
     }
 
