@@ -19,7 +19,7 @@ pub const ENDS: &str = "ends";
 /// Maximum number of endings in an account. Our choice.
 const MOST_TOLD: usize = 5;
 /// Minimum number of times that a step happens at one node to count as repeated.
-const REPEATED: usize = 4;
+pub(crate) const REPEATED: usize = 4;
 /// Maximum number of nodes in a cycle of nodes that wait for each other.
 const LONGEST_CYCLE: usize = 6;
 

@@ -27,7 +27,7 @@ impl Asker<'_> {
         } else {
             overtaken.iter().rfind(|(_, call)| *call == open.id).map(|(arrival, _)| {
                 let later = done.iter().filter(|other| *other > arrival).count();
-                format!("but {} that arrived later", count_of(later, "request"))
+                format!("but has completed {} that arrived later", count_of(later, "request"))
             })
         };
         if let Some(text) = text {

@@ -5,6 +5,7 @@ use super::needs::Needs;
 use super::returned::Open;
 use super::{Absence, Asker, MessageStatus};
 use crate::events::is_sent_to;
+use crate::stuck::REPEATED;
 use crate::why::Explainer;
 use crate::why::attempts::performed;
 use pessimist_node::{EventId, NodeId, SortedMap};
@@ -105,11 +106,25 @@ impl Asker<'_> {
         let (kind, name) = (trace.name(send), self.name(to));
         if let Some(barrier) = self.barrier_of(send) {
             needs.may_have_to_end(barrier);
+        } else if let count @ REPEATED.. = self.arrivals_like(open, to, send) {
+            needs.step(format!("{kind} has reached {name} {count} times for this call, so one more may not help."));
         } else if !self.is_lost(send) {
             needs.step_for(&format!("That {kind} reaches "), name, ".");
         } else if !is_replaced {
             needs.step_for(&format!("That {kind} is sent again: "), name, " will not get this one.");
         }
+    }
+
+    /// Counts the messages of a call that have arrived at a node, and have the kind and the sender of this one.
+    fn arrivals_like(&self, open: &Open, to: NodeId, send: EventId) -> usize {
+        let trace = self.trace;
+        let is_like = |other: EventId| {
+            is_sent_to(trace, other, to)
+                && trace.node(other) == trace.node(send)
+                && trace.name(other) == trace.name(send)
+        };
+        let has_arrived = |other: EventId| matches!(self.status_of(other), MessageStatus::Arrived(_));
+        open.threads.iter().filter(|other| is_like(**other) && has_arrived(**other)).count()
     }
 
     /// Returns the barrier that keeps a message from arriving or, if it is lost, that would stop another one like it.

@@ -152,6 +152,27 @@ fn each_kind_of_broadcast_is_asked_for_what_it_may_need() {
 }
 
 #[test]
+fn a_message_that_has_often_arrived_is_no_remedy() {
+    let scenario = format!(
+        r#"Scenario(title: "t", protocol: Raft(), cluster: {{{REPLICAS}}}, network: (delay: "2ms"), until: "8s", seed: 1,
+          workload: [(label: "w", at: "500ms", by: "ann", op: Put("x", 1), timeout: "9s")],
+          faults: [{FIRST_LEADER}, (at: "400ms", do: Crash("n2")), (at: "400ms", do: Crash("n3"))])"#
+    );
+    let alone = opened(&scenario, None);
+    let trace = alone.session.trace();
+    let is_request = |id: &EventId| {
+        trace.record(*id).kind() == EventKind::Send
+            && trace.name(*id) == "Request"
+            && trace.peer(*id) == trace.cluster().find("n1")
+    };
+
+    let first = text(&asked(trace, "returned w", trace.ids().find(is_request).unwrap()));
+    assert!(first.contains("That Request reaches n1"), "{first}");
+    let last = text(&asked(trace, "returned w", trace.ids().rfind(is_request).unwrap()));
+    assert!(last.contains("so one more may not help") && !last.contains("That Request reaches"), "{last}");
+}
+
+#[test]
 fn an_operation_waits_for_a_timer_or_for_something_unknown() {
     let redlock = opened("time/redlock", None);
     check(&redlock, "returned file=c1's", 100, &["That the timer of c1 ends", "unless"], &["is sent again"]);
