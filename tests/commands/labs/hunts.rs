@@ -149,6 +149,18 @@ fn equal_initial_states_are_no_convergence() {
 
 #[test]
 #[ignore = "slow"]
+fn a_lost_message_must_be_sent_again_although_others_of_its_kind_have_arrived() {
+    let parts = "from pessimist import Node, run\nclass Own(Node):\n    defaults = {'repeats': True}\n    \
+        def do_Get(self, op, key): self.send('b', 'Part')\n    def on_Part(self, sender): self.send('a', 'Next')\n    \
+        def on_Next(self, sender): self.send('b', 'Part')\nrun(Own)";
+    let fields = r#"workload: [(label: "r", at: "1ms", by: "a", op: Get("x"))],
+        faults: [(on: Message(kind: "Part"), nth: 6, do: Drop)]"#;
+    let printed = expect(&with_program("parts", parts, &scenario(fields)), 0, "why-not it.ron returned r");
+    assert_has(&printed, &["IT TAKES That Part is sent again"]);
+}
+
+#[test]
+#[ignore = "slow"]
 fn the_story_of_a_short_run_tells_each_operation() {
     let program = PROGRAM.replace("run(Own)", "    def do_Get(self, op, key): pass\nrun(Own)");
     let fields =

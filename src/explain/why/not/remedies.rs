@@ -106,10 +106,15 @@ impl Asker<'_> {
         let (kind, name) = (trace.name(send), self.name(to));
         if let Some(barrier) = self.barrier_of(send) {
             needs.may_have_to_end(barrier);
-        } else if let count @ REPEATED.. = self.arrivals_like(open, to, send) {
-            needs.step(format!("{kind} has reached {name} {count} times for this call, so one more may not help."));
         } else if !self.is_lost(send) {
-            needs.step_for(&format!("That {kind} reaches "), name, ".");
+            // A trace does not show whether messages of one kind are retries, or have new content.
+            let is_repeated = self.arrivals_like(open, to, send) >= REPEATED;
+            let end = if is_repeated {
+                ". This may not be enough: several such messages have already arrived."
+            } else {
+                "."
+            };
+            needs.step_for(&format!("That {kind} reaches "), name, end);
         } else if !is_replaced {
             needs.step_for(&format!("That {kind} is sent again: "), name, " will not get this one.");
         }

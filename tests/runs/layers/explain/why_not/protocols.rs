@@ -152,7 +152,7 @@ fn each_kind_of_broadcast_is_asked_for_what_it_may_need() {
 }
 
 #[test]
-fn a_message_that_has_often_arrived_is_no_remedy() {
+fn a_message_that_has_often_arrived_may_not_be_enough() {
     let scenario = format!(
         r#"Scenario(title: "t", protocol: Raft(), cluster: {{{REPLICAS}}}, network: (delay: "2ms"), until: "8s", seed: 1,
           workload: [(label: "w", at: "500ms", by: "ann", op: Put("x", 1), timeout: "9s")],
@@ -167,9 +167,9 @@ fn a_message_that_has_often_arrived_is_no_remedy() {
     };
 
     let first = text(&asked(trace, "returned w", trace.ids().find(is_request).unwrap()));
-    assert!(first.contains("That Request reaches n1"), "{first}");
+    assert!(first.contains("That Request reaches n1") && !first.contains("not be enough"), "{first}");
     let last = text(&asked(trace, "returned w", trace.ids().rfind(is_request).unwrap()));
-    assert!(last.contains("so one more may not help") && !last.contains("That Request reaches"), "{last}");
+    assert!(last.contains("That Request reaches n1. This may not be enough"), "{last}");
 }
 
 #[test]
