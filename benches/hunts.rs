@@ -6,7 +6,7 @@
 //! - `--seeds=12` and `--events=1500000` limit the hunts for one cell of the table. `--first=0` is their first seed.
 //! - `--without=habits,accounts+early-end` chooses the columns.
 //!
-//! A cell has all its events divided by its finds, and in brackets the finds. Without a find, the events are only a lower limit.
+//! A cell shows the events per find, and in brackets the number of finds. Without a find, the first number is only a lower limit.
 
 mod planted;
 
@@ -17,6 +17,8 @@ use std::path::{Path, PathBuf};
 
 /// The variants of a scenario that leaves all faults to the hunt.
 const WITHOUT_FAULTS: [&str; 3] = ["vote-not-persisted", "commits-old-term", "replies-before-sync"];
+
+const OPTIONS: [&str; 4] = ["--seeds=", "--events=", "--first=", "--without="];
 
 struct Case {
     name: String,
@@ -38,7 +40,12 @@ impl Effort {
 }
 
 fn main() {
-    let names: Vec<String> = std::env::args().skip(1).filter(|word| !word.starts_with("--")).collect();
+    let words = std::env::args().skip(1).filter(|word| word != "--bench");
+    let (options, names): (Vec<String>, Vec<String>) = words.partition(|word| word.starts_with("--"));
+    for word in options {
+        assert!(OPTIONS.iter().any(|known| word.starts_with(known)), "expected one of {OPTIONS:?}, found {word}");
+    }
+
     let mut cases = planted_cases();
     cases.extend(published_cases());
     cases.retain(|case| names.is_empty() || names.iter().any(|part| case.name.contains(part)));
