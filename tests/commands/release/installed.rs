@@ -56,10 +56,14 @@ pub fn root() -> &'static Path {
 const WORK: &str = "data/pessimist";
 
 #[test]
-#[ignore = "only the shipped program has left its checkout"]
+#[ignore = "tests the program of a release"]
 fn the_shipped_program_carries_its_sources() {
     let outside = Outside::new("shipped");
-    let created = outside.run(".", &pessimist_testing::program(), &["new", "lab", "--assignment", "gossip"]);
+    // A program inside its checkout uses the sources there.
+    let program = outside.0.join("pessimist");
+    fs::copy(pessimist_testing::program(), &program).unwrap();
+
+    let created = outside.run(".", &program, &["new", "lab", "--assignment", "gossip"]);
     assert!(created.contains(&outside.0.join("data/pessimist/sources/").display().to_string()), "{created}");
 }
 
