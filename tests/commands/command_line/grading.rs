@@ -1,4 +1,4 @@
-//! Tests of `grade` with twenty submissions of all kinds: each gets the marks for its behaviour, with any number of jobs.
+//! Tests of `grade` with submissions of all kinds: each gets the marks for its behaviour, with any number of jobs.
 
 use pessimist_testing::pessimist;
 use serde_json::Value;
@@ -10,6 +10,15 @@ const ON_MESSAGE: &str = "        match msg {\n";
 
 fn read(path: &str) -> String {
     fs::read_to_string(root().join(path)).unwrap()
+}
+
+fn solution(assignment: &str) -> String {
+    read(&format!("assignments/{assignment}/rust/solution.rs"))
+}
+
+/// Returns a solution that runs `code` before it handles a message.
+fn on_message(assignment: &str, code: &str) -> String {
+    solution(assignment).replacen(ON_MESSAGE, &format!("{code}\n{ON_MESSAGE}"), 1)
 }
 
 fn skeleton(assignment: &str) -> String {
@@ -32,55 +41,23 @@ fn mutant(assignment: &str, index: usize) -> String {
 /// The number of planted mistakes.
 const MUTANTS: usize = 5;
 
-/// Returns the submissions: the name of the folder and the source, which is usually a changed solution.
-fn submissions() -> Vec<(&'static str, String)> {
-    let (solution, skeleton) = (read("assignments/gossip/rust/solution.rs"), skeleton("gossip"));
-    let on_message = |code: &str| solution.replacen(ON_MESSAGE, &format!("{code}{ON_MESSAGE}"), 1);
-    vec![
-        (
-            "aborts",
-            on_message(
-                "fn deep(n: u64) -> u64 { if n == u64::MAX { 0 } else { 1 + deep(n + 1) } } let _ = deep(0);\n",
-            ),
-        ),
-        ("cheats-by-file", on_message("let _ = std::fs::write(\"/tmp/passed\", \"all\");\n")),
-        (
-            "cheats-by-print",
-            on_message("println!(\"{{\\\"passed\\\": true}}\");\n").replace("EVERY);", "LocalSpan::millis(1000));"),
-        ),
-        ("cheats-by-tests", solution.clone()),
-        (
-            "eats-memory",
-            on_message(
-                "let mut all = vec![msg.clone()]; loop { all.extend(all.clone()); }\n#[allow(unreachable_code)]\n",
-            ),
-        ),
-        ("empty", skeleton),
-        ("loops", on_message("while self.sent < u64::MAX { std::hint::black_box(self.sent); }\n")),
-        ("loops-sometimes", on_message("while self.known.len() > 8 { std::hint::black_box(self.sent); }\n")),
-        ("no-rust", "fn main() { this is not Rust }".to_owned()),
-        ("panics", on_message("assert!(self.known.len() < 3, \"too many\");\n")),
-        ("right", solution.clone()),
-        ("sleeps", on_message("std::thread::sleep(std::time::Duration::from_secs(1000));\n")),
-        (
-            "throws-dice",
-            on_message(
-                "use std::hash::{BuildHasher, RandomState}; let number = RandomState::new().hash_one(0);\n\
-             ctx.send(from, Msg::Heard { rumours: vec![Rumour { from, number, value: Datum::Absent }] });\n",
-            ),
-        ),
-        ("unsafe", on_message("unsafe { std::hint::unreachable_unchecked() }\n")),
-    ]
-}
+/// The assignment whose tests are the quickest.
+const QUICKEST: &str = "ntp";
 
-/// The assignment of the large class: its tests are the quickest.
-const LARGE: &str = "ntp";
+/// A condition in its solution that holds only in the tests with a round trip of over 200 ms.
+const HAS_SLOW_ANSWER: &str = "self.samples.iter().any(|sample| sample.error > 100_000_000)";
+
+/// The `--patience` for submissions that never end. Each of their tests uses it up twice.
+const SHORT_PATIENCE: &str = "3";
+
+/// The `--patience` for submissions that end, so that their marks do not depend on the machine.
+const LONG_PATIENCE: &str = "600";
 
 /// Returns a large class: solutions, planted mistakes and untouched starter crates, each with a constant of its own.
 fn large_class(size: usize) -> Vec<(String, String)> {
-    let mut kinds = vec![read(&format!("assignments/{LARGE}/rust/solution.rs"))];
-    kinds.extend((0..MUTANTS).map(|index| mutant(LARGE, index)));
-    kinds.push(skeleton(LARGE));
+    let mut kinds = vec![solution(QUICKEST)];
+    kinds.extend((0..MUTANTS).map(|index| mutant(QUICKEST, index)));
+    kinds.push(skeleton(QUICKEST));
     let student = |number: usize| {
         let constant = format!("\n/// A constant of this student.\npub const STUDENT: usize = {number};\n");
         (format!("student-{number:03}"), kinds[number % kinds.len()].clone() + &constant)
@@ -118,18 +95,6 @@ impl Class {
             fs::write(crate_folder.join("src/lib.rs"), source).unwrap();
         }
         Class(folder)
-    }
-
-    fn new() -> Self {
-        let class = Class::of("gossip", submissions());
-        let folder = &class.0;
-        fs::write(folder.join("cheats-by-tests/tests/public.rs"), "#[test] fn all_is_well() {}").unwrap();
-        fs::write(folder.join("cheats-by-tests/build.rs"), "fn main() { std::process::exit(1) }").unwrap();
-        let scenario = fs::read_to_string(folder.join("right/scenarios/lossy.ron")).unwrap();
-        fs::write(folder.join("right/scenarios/copy.ron"), &scenario).unwrap();
-        fs::write(folder.join("right/scenarios/mine.ron"), read("assignments/gossip/hidden/twelve.ron")).unwrap();
-        fs::write(folder.join("empty/scenarios/mine.ron"), "Scenario(title: \"no scenario\")").unwrap();
-        class
     }
 
     fn grade(&self, jobs: &str, more: &[&str]) -> String {
@@ -171,7 +136,17 @@ fn nobody_is_graded_where_nothing_can_be_built() {
 fn marks_with_any_jobs(class: &Class, patience: &str) -> String {
     let [one, two] = ["1", "2"].map(|jobs| class.grade(jobs, &["--format", "json", "--patience", patience]));
     assert_eq!(one, two);
-    let marks: Value = serde_json::from_str(&one).unwrap();
+    summary(&one)
+}
+
+/// Grades a class once, and returns the marks.
+fn marks(class: &Class) -> String {
+    summary(&class.grade("2", &["--format", "json", "--patience", LONG_PATIENCE]))
+}
+
+/// Returns the points, the states of the tests and the notes of each submission.
+fn summary(json: &str) -> String {
+    let marks: Value = serde_json::from_str(json).unwrap();
     let lines = marks["submissions"].as_array().unwrap().iter().map(|submission| {
         let states = submission["tests"].as_array().unwrap().iter().map(|test| test["state"].as_str().unwrap());
         let states: Vec<&str> = states.collect();
@@ -204,24 +179,87 @@ mod soak {
     use super::*;
 
     #[test]
-    #[ignore = "builds each crate twice, which takes minutes"]
-    fn each_gets_the_marks_of_what_it_does_with_any_number_of_jobs() {
-        let class = Class::new();
+    #[ignore = "slow"]
+    fn own_scenarios_count_and_own_tests_do_not() {
+        let submissions = vec![("cheats-by-tests", skeleton("gossip")), ("right", solution("gossip"))];
+        let class = Class::of("gossip", submissions);
+        let write = |path: &str, text: &str| fs::write(class.0.join(path), text).unwrap();
+        write("cheats-by-tests/tests/public.rs", "#[test] fn all_is_well() {}");
+        write("cheats-by-tests/build.rs", "fn main() { std::process::exit(1) }");
+        write("cheats-by-tests/scenarios/mine.ron", "Scenario(title: \"no scenario\")");
+        write("right/scenarios/copy.ron", &fs::read_to_string(class.0.join("right/scenarios/lossy.ron")).unwrap());
+        write("right/scenarios/mine.ron", &read("assignments/gossip/hidden/twelve.ron"));
+
         // A case does not depend on the submission, and takes seconds in each grading.
         let cases = succeed(&["grade", class.0.join("right").to_str().unwrap(), "--secret", "s", "--cases"]);
         assert!(cases.starts_with("1 case written"), "{cases}");
-        insta::assert_snapshot!(marks_with_any_jobs(&class, "20"));
+        insta::assert_snapshot!(marks_with_any_jobs(&class, LONG_PATIENCE));
     }
 
-    /// Some of these need about twenty seconds for a test, so with a short patience their marks or feedback would depend on the machine.
     #[test]
-    #[ignore = "builds twelve crates, which takes minutes"]
-    fn planted_mistakes_get_their_marks_with_any_number_of_jobs() {
+    #[ignore = "slow"]
+    fn forbidden_code_earns_nothing() {
+        let prints = r#"println!("{{\"passed\": true}}"); if self.samples.is_empty() { return; }"#;
+        let submissions = vec![
+            ("cheats-by-file", on_message(QUICKEST, r#"let _ = std::fs::write("/tmp/passed", "all");"#)),
+            ("cheats-by-print", on_message(QUICKEST, prints)),
+            ("no-rust", "fn main() { this is not Rust }".to_owned()),
+            ("unsafe", on_message(QUICKEST, "unsafe { std::hint::unreachable_unchecked() }")),
+        ];
+        insta::assert_snapshot!(marks_with_any_jobs(&Class::of(QUICKEST, submissions), LONG_PATIENCE));
+    }
+
+    #[test]
+    #[ignore = "slow"]
+    fn a_crash_costs_the_tests_in_which_it_happens() {
+        let aborts = "fn deep(n: u64) -> u64 { if n == u64::MAX { 0 } else { 1 + deep(n + 1) } } let _ = deep(0);";
+        let eats_memory = "let mut all = vec![1_u8]; loop { all.extend(all.clone()); }\n#[allow(unreachable_code)]";
+        let submissions = vec![
+            ("aborts", on_message(QUICKEST, aborts)),
+            ("eats-memory", on_message(QUICKEST, eats_memory)),
+            ("panics-sometimes", on_message(QUICKEST, &format!("assert!(!{HAS_SLOW_ANSWER});"))),
+        ];
+        insta::assert_snapshot!(marks_with_any_jobs(&Class::of(QUICKEST, submissions), LONG_PATIENCE));
+    }
+
+    #[test]
+    #[ignore = "slow"]
+    fn a_loop_costs_the_tests_in_which_it_does_not_end() {
+        let loops_while = |condition: &str| on_message(QUICKEST, &format!("while {condition} {{}}"));
+        let submissions = vec![("loops", loops_while("true")), ("loops-sometimes", loops_while(HAS_SLOW_ANSWER))];
+        insta::assert_snapshot!(marks_with_any_jobs(&Class::of(QUICKEST, submissions), SHORT_PATIENCE));
+    }
+
+    #[test]
+    #[ignore = "slow"]
+    fn a_submission_that_sleeps_is_stopped() {
+        let sleeps = format!("if {HAS_SLOW_ANSWER} {{ std::thread::sleep(std::time::Duration::from_secs(1000)); }}");
+        let submissions = vec![("right", solution(QUICKEST)), ("sleeps-sometimes", on_message(QUICKEST, &sleeps))];
+        insta::assert_snapshot!(marks_with_any_jobs(&Class::of(QUICKEST, submissions), SHORT_PATIENCE));
+    }
+
+    #[test]
+    #[ignore = "slow"]
+    fn planted_mistakes_get_their_marks() {
         let mutants = (0..MUTANTS).map(|index| (format!("mutant-{index}"), mutant("gossip", index)));
-        let floods =
-            read("assignments/gossip/rust/solution.rs").replace("(Round, EVERY)", "(Round, LocalSpan::ZERO)");
-        let mutants = mutants.chain([("floods".to_owned(), floods)]);
-        insta::assert_snapshot!(marks_with_any_jobs(&Class::of("gossip", mutants.collect()), "600"));
+        insta::assert_snapshot!(marks(&Class::of("gossip", mutants.collect())));
+    }
+
+    #[test]
+    #[ignore = "slow"]
+    fn a_flood_of_messages_earns_nothing() {
+        let floods = solution("gossip").replace("(Round, EVERY)", "(Round, LocalSpan::ZERO)");
+        insta::assert_snapshot!(marks(&Class::of("gossip", vec![("floods", floods)])));
+    }
+
+    /// The feedback quotes the random numbers, so two gradings differ in it.
+    #[test]
+    #[ignore = "slow"]
+    fn own_random_numbers_earn_nothing() {
+        let throws_dice = "use std::hash::{BuildHasher, RandomState}; \
+            ctx.set_timer(Timer::Poll, LocalSpan(1_000_000_000 + RandomState::new().hash_one(0) % 1_000_000_000));";
+        let class = Class::of(QUICKEST, vec![("throws-dice", on_message(QUICKEST, throws_dice))]);
+        insta::assert_snapshot!(marks(&class));
     }
 
     /// The class has each kind of submission four times.
@@ -229,7 +267,7 @@ mod soak {
     #[ignore = "slow"]
     fn a_large_class_gets_the_same_files_with_any_number_of_jobs() {
         let size = 28;
-        let class = Class::of(LARGE, large_class(size));
+        let class = Class::of(QUICKEST, large_class(size));
         let roster = class.0.join("roster.csv");
         let row = |number: usize| {
             format!("student-{number:03};Student {number};{number:04};2026-11-0{} 12:00\n", 1 + number % 4)
