@@ -128,11 +128,20 @@ fn explains_decision(trace: &Trace, event: EventId) -> bool {
     matches!(own.find_map(|id| trace.fact(id)), Some(Fact::Settled { .. }))
 }
 
+/// Returns the last event of the cluster's first boot.
 fn booted(trace: &Trace) -> EventId {
     let at_start = trace.ids().take_while(|id| trace.record(*id).time() == SimTime::ZERO);
     let boots =
         at_start.filter(|id| trace.record(*id).kind() == EventKind::Boot && trace.incarnation(*id) == Some(0));
-    boots.last().map_or(EventId(0), |boot| end_of_handler(trace, boot, u32::MAX))
+    let Some(last_boot) = boots.last() else { return EventId(0) };
+    let started = end_of_handler(trace, last_boot, u32::MAX);
+
+    // A node that is given an initial log writes it to its disk, and declares it only after the sync. Until then, its log looks empty.
+    let later = (started.0 + 1..trace.len() as u32).map(EventId);
+    let first_syncs = later.take_while(|id| trace.record(trace.handler_of(*id)).kind() == EventKind::SyncDone);
+    let declared = first_syncs.filter(|id| matches!(trace.fact(*id), Some(Fact::Recovered { .. }))).last();
+
+    declared.map_or(started, |fact| end_of_handler(trace, fact, u32::MAX))
 }
 
 /// Number of moments at which the gauges are sampled, evenly spread, and at most as many after faults. Our choice.

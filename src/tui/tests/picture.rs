@@ -29,6 +29,15 @@ fn the_first_screen_introduces_the_run() {
 }
 
 #[test]
+fn the_first_screen_shows_the_logs_that_a_scenario_gives() {
+    for (name, log) in [("raft/figure-7", "(1)(1)(1)(2)(2)(2)(3)(3)(3)(3)(3)"), ("raft/figure-8", "(1)")] {
+        let frame = lesson_after(name, None, (80, 24), "");
+        assert!(frame.contains(log) && !frame.contains("empty logs"), "{frame}");
+        assert!(frame.contains("all nodes have started"), "{frame}");
+    }
+}
+
+#[test]
 fn lessons_have_their_subjects() {
     let at = |name, variant, event| frame(&lesson_at(name, variant, (80, 24), event));
     assert_snapshot!("logs_80", at("raft/figure-8", None, "0.114s"));
