@@ -195,6 +195,15 @@ fn a_new_protocol_keeps_its_promises() {
     lab.sweep("scenarios/crashes.ron", 0..500).unwrap_or_else(|finding| panic!("{finding}"));
 }
 
+/// With this seed, a server that lags is elected just after the last write. It has no no-op, so it commits only with a further command.
+#[test]
+fn a_late_election_does_not_fail_a_correct_raft() {
+    let folder = with_scenarios(assignment("raft-b"), "late-election");
+    let lab = Lab::new(modules::raft_b::solution::registry(), &folder.0);
+    let seed = 145_515_020_278;
+    lab.sweep("hidden/nemesis.ron", seed..seed + 1).unwrap_or_else(|finding| panic!("{finding}"));
+}
+
 #[test]
 fn each_assignment_is_tested_and_worth_a_hundred_points() {
     let listed: Vec<&str> = assignments::ALL.iter().map(|assignment| assignment.name).collect();
