@@ -1,13 +1,14 @@
 //! Checks that the solution passes the shrunk runs that students see for their bugs, and that these runs have no spare fault.
 
 use crate::spare_faults::spare_fault;
-use crate::{HIDDEN_SEEDS, assignment, with_scenarios};
+use crate::{HIDDEN_SEEDS, assignment, modules, with_scenarios};
 use pessimist::check::Claim;
 use pessimist::course::assignments::{How, Test};
 use pessimist::course::exam::take;
 use pessimist::course::{EFFORT, Hints, Lab};
 use pessimist::explore::shrink::Shrunk;
 use pessimist::scenario::{Expectation, Failure, Registry, Scenario};
+use std::path::Path;
 
 /// Runs the solution on a shrunk run; returns its failure, or `None` if it passes.
 fn fails_too(solution: &Registry, small: &Shrunk) -> Option<String> {
@@ -34,27 +35,21 @@ fn needless(bug: &Registry, solution: &Registry, small: &Shrunk) -> Option<Strin
     spare_fault(&scenario, wrong.as_ref(), Some(correct.as_ref())).filter(|_| scenario.expect.iter().all(is_broken))
 }
 
-/// Returns the shrunk runs that a student with this bug sees, each with its test.
-fn small_runs(name: &str, index: usize, registry: &Registry) -> Vec<(&'static Test, Shrunk)> {
-    let assignment = assignment(name);
-    let folder = with_scenarios(assignment, &format!("shown-{index}"));
-    let lab = Lab::new((**registry).clone(), &folder.0).with_hints(Hints::Story).without_shrinking();
-    let tests = assignment.exam.iter().filter(|test| test.how != How::Explore);
-    let failing = tests.filter_map(|test| Some((test, take(&lab, test, HIDDEN_SEEDS).err()?.run)));
-    let failing: Vec<(&Test, String)> = failing.collect();
-    let lab = lab.with_effort(EFFORT);
-    let small = |(test, run): (&'static Test, String)| {
-        let seed = run.rsplit(' ').next()?.parse().ok()?;
-        Some((test, lab.smallest(test.scenario, seed)?))
-    };
-    failing.into_iter().filter_map(small).collect()
+/// Returns the shrunk run that a student with this bug sees, if the test fails.
+fn small_run(folder: &Path, bug: &Registry, test: &Test) -> Option<Shrunk> {
+    let lab = Lab::new((**bug).clone(), folder).with_hints(Hints::Story).without_shrinking();
+    let run = take(&lab, test, HIDDEN_SEEDS).err()?.run;
+    let seed = run.rsplit(' ').next()?.parse().ok()?;
+    lab.with_effort(EFFORT).smallest(test.scenario, seed)
 }
 
 /// Checks that the solution passes the shrunk runs of one planted bug.
 pub fn passes(name: &str, solution: fn() -> Registry, mistakes: Vec<(&'static str, Registry)>) {
     let (mut tried, mut failed) = (0, Vec::new());
-    for (index, (mistake, registry)) in pessimist_testing::portion(mistakes.into_iter().enumerate(), 1) {
-        for (test, small) in small_runs(name, index, &registry) {
+    let folder = with_scenarios(assignment(name), "shown");
+    for (mistake, registry) in pessimist_testing::portion(mistakes, 1) {
+        for test in assignment(name).exam.iter().filter(|test| test.how != How::Explore) {
+            let Some(small) = small_run(&folder.0, &registry, test) else { continue };
             tried += 1;
             let wrong = fails_too(&solution(), &small);
             let report = format!("{mistake}: {}\n{}{}", test.scenario, small.text, small.steps.join("\n"));
@@ -66,4 +61,17 @@ pub fn passes(name: &str, solution: fn() -> Registry, mistakes: Vec<(&'static st
     }
     println!("{name}: {tried} small runs, the solution passes {}", tried - failed.len());
     assert!(failed.is_empty(), "{}", failed.join("\n\n"));
+}
+
+/// The solution of raft-d applies a repeated write twice, so its tests send each write only once.
+#[test]
+fn a_shrunk_run_does_not_repeat_a_write_that_is_sent_once() {
+    let mistakes = modules::raft_d::mutants::registries();
+    let (_, bug) = mistakes.iter().find(|(mistake, _)| mistake.contains("without its state")).unwrap();
+    let folder = with_scenarios(assignment("raft-d"), "sent-once");
+    let test = assignment("raft-d").exam.iter().find(|test| test.scenario == "hidden/late.ron").unwrap();
+
+    let small = small_run(&folder.0, bug, test).unwrap();
+    assert!(small.text.contains("retry: Never"), "{}", small.text);
+    assert_eq!(fails_too(&modules::raft_d::solution::registry(), &small), None, "{}", small.text);
 }

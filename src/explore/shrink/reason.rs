@@ -19,6 +19,7 @@
 //!   [without faults](Control::WithoutFaults) before and after, or if they cannot influence the operation of a claim.
 //! - A claim can be true only of the situation that its scenario sets up. Then the faults and nodes stay, and the operations that can
 //!   influence it. That is assumed if the scenario makes a timer expire, if the claim reads the time, or if its operation never began.
+//! - An operation that is sent only once does not get retries: a correct protocol may apply a repeated write twice.
 //! - If a write is lost and crashed processes stay down, all servers stay: with fewer of them, a crash could take every copy.
 //! - If the caller says that the protocol reads a clock, the run keeps its times, unless no duration can matter in its schedule.
 //! - A schedule cannot show a pause, a wrong clock or a slow disk, because nothing has a duration in it. If one of these is a cause,

@@ -1,5 +1,6 @@
 //! The changes that simplify a script. Delta debugging, which leaves out any steps, does not need them.
 
+use super::super::reason::Reason;
 use super::super::reduce::index_pairs;
 use super::super::tree;
 use super::Case;
@@ -98,7 +99,7 @@ impl<'a> Case<'a> {
 
         let written: Vec<&Datum> = self.script.cues.iter().filter_map(written_value).collect();
         for (index, cue) in self.script.cues.iter().enumerate() {
-            let variants = simpler(cue, self.reason.has_put, &written);
+            let variants = simpler(cue, self.reason, &written);
             changes.extend(variants.into_iter().map(|cue| Simplification::Cue(index, cue)));
         }
         changes
@@ -208,7 +209,7 @@ fn written_value(cue: &Cue) -> Option<&Datum> {
 /// Returns simpler variants of a cue. An operation keeps its kind, unless the scenario also uses `Put`.
 ///
 /// `written` has the values of all writes. No write becomes equal to another, because a reader tells rival entries apart by their values.
-fn simpler(cue: &Cue, has_put: bool, written: &[&Datum]) -> Vec<Cue> {
+fn simpler(cue: &Cue, reason: &Reason<'_>, written: &[&Datum]) -> Vec<Cue> {
     let mut cues = Vec::new();
     if cue.answers.iter().any(|answer| *answer > 0) {
         cues.push(Cue { answers: Vec::new(), ..cue.clone() });
@@ -219,9 +220,12 @@ fn simpler(cue: &Cue, has_put: bool, written: &[&Datum]) -> Vec<Cue> {
         Act::Crash(node, 1..) => cues.push(act(Act::Crash(*node, 0))),
         Act::Ask(question) => {
             let mut plain = question.clone();
-            (plain.timeout, plain.retry) = (None, Retry::default());
+            plain.timeout = None;
+            if reason.knows_correct() {
+                plain.retry = Retry::default();
+            }
             if let Op::Append(key, value) | Op::Cas { key, new: value, .. } = &question.op
-                && has_put
+                && reason.has_put
             {
                 plain.op = Op::Put(key.clone(), value.clone());
                 cues.push(act(Act::Ask(plain.clone())));
