@@ -15,6 +15,7 @@ use std::process::Command;
 mod feedback;
 mod handouts;
 mod invariant;
+mod late_elections;
 /// The protocol with which a crate for a protocol of one's own begins.
 #[path = "../../assignments/own-protocol/lib.rs"]
 mod own_protocol;
@@ -193,15 +194,6 @@ fn a_new_protocol_keeps_its_promises() {
     let lab = Lab::new(own_protocol::registry(), folder);
     lab.run("scenarios/first.ron", None).unwrap_or_else(|finding| panic!("{finding}"));
     lab.sweep("scenarios/crashes.ron", 0..500).unwrap_or_else(|finding| panic!("{finding}"));
-}
-
-/// With this seed, a server that lags is elected just after the last write. It has no no-op, so it commits only with a further command.
-#[test]
-fn a_late_election_does_not_fail_a_correct_raft() {
-    let folder = with_scenarios(assignment("raft-b"), "late-election");
-    let lab = Lab::new(modules::raft_b::solution::registry(), &folder.0);
-    let seed = 145_515_020_278;
-    lab.sweep("hidden/nemesis.ron", seed..seed + 1).unwrap_or_else(|finding| panic!("{finding}"));
 }
 
 #[test]
