@@ -22,6 +22,7 @@ pub use reasons::PageChart;
 mod tests;
 
 use crate::gauges::Gauges;
+use crate::moments::booted;
 use crate::story::questions::{comes_up, frequency};
 use crate::story::verdicts::{is_allowed, judgements, lesson, remarks, shown_violations};
 use crate::story::{StoryParts, setting};
@@ -143,7 +144,8 @@ impl Film {
         let broken = broken::broken(scenario, opened);
         turns.extend(broken.iter().map(|broken| trace.record(EventId(broken.event)).time()));
         turns.sort_unstable();
-        let pace = Pace::new(trace, &turns, (from, end));
+        let started = trace.get(booted(trace)).map_or(SimTime::ZERO, |record| record.time());
+        let pace = Pace::new(trace, &turns, (from.max(started), end));
         let mut why = |scene: &Scene| explained.then(|| PageChart::new(&mut *opened.session, scene.event));
         let whys: Vec<Option<PageChart>> = story.iter().map(&mut why).collect();
         let mut texts = Texts::default();

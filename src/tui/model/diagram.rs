@@ -1,12 +1,12 @@
 //! Selects the events of the picture's space-time diagram. They depend only on the cursor, so a step back restores the same screen.
 
 use super::Model;
-use super::index::end_of_handler;
 use super::scene::MOST_MESSAGES;
 use pessimist_explain::sorted_distinct;
 use pessimist_node::EventId;
 use pessimist_report::diagram::cells::{Ink, Line, paint};
 use pessimist_report::diagram::{Diagram, Failure, Source};
+use pessimist_report::end_of_handler;
 use pessimist_scenario::Picture;
 use ratatui::layout::Rect;
 

@@ -8,10 +8,10 @@ use crate::questions::{Question, generator};
 use crate::show::Mark;
 use crate::timeline::overview::Overview;
 use crate::timeline::zoom::Zoom;
-use pessimist_explain::{History, goes_on};
-use pessimist_node::{EventId, Fact, NodeId, SharedSort, SimTime, SortedSet};
+use pessimist_explain::History;
+use pessimist_node::{EventId, Fact, NodeId, SharedSort, SortedSet};
 use pessimist_report::diagram::{Conventions, Failure};
-use pessimist_report::{Gauge, Gauges, Kind, Samples};
+use pessimist_report::{Gauge, Gauges, Kind, Samples, booted, end_of_handler};
 use pessimist_scenario::Session;
 use pessimist_trace::{EventKind, Trace};
 
@@ -78,14 +78,6 @@ impl Loaded {
     }
 }
 
-/// Returns the last event of the handler that an event belongs to, or the event before `limit`.
-pub fn end_of_handler(trace: &Trace, mut event: EventId, limit: u32) -> EventId {
-    while event.0 + 1 < limit && goes_on(trace, event) {
-        event = EventId(event.0 + 1);
-    }
-    event
-}
-
 /// Returns the gauges that the picture shows at the cursor. These are usually those at the end of the cursor's handler.
 pub fn pictured_gauges(
     session: &mut dyn Session,
@@ -126,22 +118,6 @@ fn explains_decision(trace: &Trace, event: EventId) -> bool {
     let later = (event.0 + 1..trace.len() as u32).map(EventId).take(DECISION_WITHIN);
     let mut own = later.filter(|id| trace.node(*id) == trace.node(event));
     matches!(own.find_map(|id| trace.fact(id)), Some(Fact::Settled { .. }))
-}
-
-/// Returns the last event of the cluster's first boot.
-fn booted(trace: &Trace) -> EventId {
-    let at_start = trace.ids().take_while(|id| trace.record(*id).time() == SimTime::ZERO);
-    let boots =
-        at_start.filter(|id| trace.record(*id).kind() == EventKind::Boot && trace.incarnation(*id) == Some(0));
-    let Some(last_boot) = boots.last() else { return EventId(0) };
-    let started = end_of_handler(trace, last_boot, u32::MAX);
-
-    // A node that is given an initial log writes it to its disk, and declares it only after the sync. Until then, its log looks empty.
-    let later = (started.0 + 1..trace.len() as u32).map(EventId);
-    let first_syncs = later.take_while(|id| trace.record(trace.handler_of(*id)).kind() == EventKind::SyncDone);
-    let declared = first_syncs.filter(|id| matches!(trace.fact(*id), Some(Fact::Recovered { .. }))).last();
-
-    declared.map_or(started, |fact| end_of_handler(trace, fact, u32::MAX))
 }
 
 /// Number of moments at which the gauges are sampled, evenly spread, and at most as many after faults. Our choice.

@@ -3,7 +3,7 @@
 use super::Model;
 use super::diagram::diagram_lines;
 use super::dock::{Dock, dock};
-use super::index::{end_of_handler, needs, pictured_gauges};
+use super::index::{needs, pictured_gauges};
 use super::layout::{LEAST, Layout, dock_width, is_picture};
 use super::remarks::remarks;
 use crate::pane::{Inspector, Pane};
@@ -17,8 +17,8 @@ use crate::timeline::row::{Row, Rows};
 use crate::timeline::zoom::Grain;
 use pessimist_explain::sorted_distinct;
 use pessimist_node::{Badge, EventId, NodeId, SharedSort};
-use pessimist_report::Gauge;
 use pessimist_report::diagram::{self, Contents, cells};
+use pessimist_report::{Gauge, end_of_handler};
 use pessimist_scenario::{Picture, Status};
 use pessimist_trace::{Change, Cone, Influence, Trace, Tree};
 use ratatui::layout::Rect;

@@ -7,12 +7,11 @@ use super::{show, with_notice};
 use crate::branches::{Edit, Entry, manual_actions};
 use crate::input::Action;
 use crate::model::Model;
-use crate::model::index::end_of_handler;
 use crate::model::mode::{Acting, Mode};
 use crate::pane::Pane;
 use pessimist_kernel::CLIENTS;
 use pessimist_node::{EventId, NodeId, Retry};
-use pessimist_report::is_client;
+use pessimist_report::{end_of_handler, is_client};
 use pessimist_scenario::Change;
 use pessimist_trace::{EventKind, Trace};
 

@@ -41,6 +41,13 @@ fn quorum(fields: &str, variant: Option<&str>) -> Result<Scenario, Diagnostic> {
 }
 
 #[test]
+fn the_first_frame_has_the_logs_that_a_scenario_gives() {
+    let (_, film) = filmed("raft/figure-7");
+    let log = detail(&film, "f", Kind::Log, film.pace[0].0);
+    assert!(matches!(log, Some(Recorded::Log(11, ..))), "{log:?}");
+}
+
+#[test]
 fn decisions_appear_when_they_are_made() {
     let (_, film) = filmed("start/two-generals");
     assert_eq!(readings(&film, "alpha", "decision"), [(100_000, "decides attack", 0)]);
