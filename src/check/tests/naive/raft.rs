@@ -1,6 +1,6 @@
 //! Raft's five properties (Figure 3 of the paper), their conjunction, and *SinglePrimary*.
 
-use super::{Event, NODES, Run, all, compare, last, pairs, since_boot};
+use super::{Event, NODES, Run, all, compare, judge, last, pairs, read, since_boot};
 use crate::Property::{self, *};
 
 /// The term and the content of each entry.
@@ -164,14 +164,16 @@ fn completeness(events: &[Event]) -> bool {
 fn state_machine_safety(events: &[Event]) -> bool {
     let applied = all(events, "applies");
 
-    // Entries that a node removes from its log are no longer applied.
+    // A node that removes applied entries from its log may undo them. It need not: in Figure 2, `lastApplied` only grows.
     let is_next = |event: &&Event| {
-        let count = since_boot(events, &event.node, event.at).iter().fold(0, |count, it| match it.verb.as_str() {
+        let earlier = since_boot(events, &event.node, event.at);
+        let count = earlier.iter().fold(0, |count, it| match it.verb.as_str() {
             "applies" => it.number(0),
             "appends" | "truncates" => count.min(it.number(0) - 1),
             _ => count,
         });
-        event.number(0) == count + 1
+        let highest = earlier.iter().filter(|it| it.verb == "applies").map(|it| it.number(0)).max();
+        [count, highest.unwrap_or(0)].contains(&(event.number(0) - 1))
     };
 
     applied.iter().all(is_next)
@@ -192,6 +194,18 @@ const FIGURE_3: [(Property, Definition); 5] = [
 fn each_property_of_figure_3() {
     for (property, holds) in FIGURE_3 {
         compare(property, protocol, holds);
+    }
+}
+
+#[test]
+fn a_node_may_go_on_applying_after_an_applied_entry_is_replaced() {
+    let history = "n1 appends 1 1 7\nn1 applies 1 7\nn1 appends 1 2 8\nn1 appends 2 2 9\nn1 appends 3 2 5";
+
+    for (next, holds) in [("2 9", true), ("3 5", false)] {
+        let history = format!("{history}\nn1 applies {next}");
+        let lines: Vec<String> = history.lines().map(str::to_owned).collect();
+        assert_eq!(state_machine_safety(&read(&lines)), holds);
+        assert_eq!(judge(&history).check(StateMachineSafety).unwrap().is_none(), holds);
     }
 }
 
