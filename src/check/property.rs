@@ -198,7 +198,7 @@ table! {
         decided_by: &[Decider::Overlap],
         ..PLAIN
     },
-    StateMachineSafety = "all nodes apply the same entries, in order, and undo none (Raft, §5.4.3)" => Definition {
+    StateMachineSafety = "all nodes apply the same entries, in order, and undo none (Raft, 5.4.3)" => Definition {
         needs: &[Applied],
         lacks: "no entry was applied",
         instead: Some((Delivered, "Holds(TotalOrder) compares what nodes deliver")),

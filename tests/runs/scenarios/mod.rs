@@ -434,10 +434,11 @@ fn page_of(story: &str) -> Vec<&str> {
         let after = story.lines().skip(at + 1).find(|line| !line.starts_with("        "));
         after.is_some_and(|line| line.starts_with("  property"))
     };
+    // A false condition has no such headline. Its explanation is a chart.
+    let has_false_condition = story.contains("\" is false at ");
     for (at, line) in story.lines().enumerate() {
-        within = (within || line.starts_with("BROKEN") && whole(at))
-            && !line.starts_with("NEXT")
-            && !line.starts_with("WHAT THIS SHOWS");
+        let begins = line.starts_with("BROKEN") && whole(at) || line.starts_with("WHY ") && has_false_condition;
+        within = (within || begins) && !line.starts_with("NEXT") && !line.starts_with("WHAT THIS SHOWS");
         if !within {
             page.push(line);
         }
@@ -460,7 +461,7 @@ fn every_entry_of_a_scenarios_words_has_its_subject() {
     );
 }
 
-/// Checks that each story has at most 60 lines without the explanation of a violation, at most 80 columns, and only ASCII. Only the gate
+/// Checks that each story has at most 60 lines without the explanation of a violation, at most 80 columns, and only ASCII. Only the soak
 /// reads the stories of variants.
 #[test]
 fn every_story_fits_on_a_page() {
