@@ -85,11 +85,15 @@ fn no_hunt_accuses_a_protocol_within_its_model() {
     run_hunts(10);
 }
 
-/// Returns the model for faults at any time. Those of a storm end after a second, and three models rely on that.
+/// Returns the model for faults at any time. Those of a storm end after a second, and some models rely on that.
 fn at_any_time(mut model: Model) -> Model {
     match model.protocol.as_str() {
         // Its essay requires that nothing takes longer than the grace period.
         "ObjectStore" => _ = model.settings.insert("grace".to_owned(), r#""5s""#.to_owned()),
+        // Its essay requires that the master removes no running server.
+        "Chain" => _ = model.settings.insert("suspect".to_owned(), r#""5s""#.to_owned()),
+        // Its essay says that lost messages are not repeated. In this form, a hunt does not require the write to end.
+        "LookAside" => model.provided = Some(r#"Eventually(that: Ok("new"))"#.to_owned()),
         // Its essay promises no fresh reads. The storm only checks that the last one has caught up.
         "Stream" => model.promises.retain(|promise| promise != "Holds(Linearizable)"),
         // Its essay says that a client does not repeat a lost request. In this form, a hunt does not require the call to end.
