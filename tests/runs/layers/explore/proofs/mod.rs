@@ -43,7 +43,8 @@ fn answer(prover: &mut Prover, conditions: &[Formula], subset: usize) -> Answer 
     }
 }
 
-/// Compares the answers for the invariant and the `more` conditions together, and for every `stride`th of their non-empty subsets.
+/// Compares the answers for the invariant and the `more` conditions together, and for every `stride`th of their other non-empty subsets.
+/// The soak's seed chooses the first.
 fn compare(scenario: &Scenario, model: &impl Model, more: &[&str], stride: usize) -> BruteForce {
     let registry = Registry::standard().with::<ladder::Ladder>("Ladder");
     let runner = registry.prepare(scenario).unwrap_or_else(|mistake| panic!("{mistake}"));
@@ -58,7 +59,9 @@ fn compare(scenario: &Scenario, model: &impl Model, more: &[&str], stride: usize
     let mut brute_force = BruteForce::new(model);
     assert!(matches!(brute_force.answer(whole), Answer::Proved(..)), "the whole invariant is inductive");
     let (mut proved, mut not_inductive, mut refuted) = (0, 0, 0);
-    for subset in (1..1 << conditions.len()).rev().step_by(stride) {
+    let all: usize = (1 << conditions.len()) - 1;
+    let others = (1..all).rev().skip(pessimist_testing::seed() as usize % stride).step_by(stride);
+    for subset in [all].into_iter().chain(others) {
         let expected = brute_force.answer(subset);
         assert_eq!(answer(&mut prover, &conditions, subset), expected, "subset {subset:b}, the first condition last");
         match expected {
@@ -132,8 +135,8 @@ mod soak {
 
     #[test]
     #[ignore = "needs minutes"]
-    fn all_subsets_agree_for_paxos_with_two_proposers() {
-        compare_paxos(&Paxos { proposers: 2, acceptors: 1, ballots: 2, crashes: true }, 1);
+    fn a_portion_of_subsets_agrees_for_paxos_with_two_proposers() {
+        compare_paxos(&Paxos { proposers: 2, acceptors: 1, ballots: 2, crashes: true }, 13);
     }
 
     #[test]
