@@ -63,7 +63,7 @@ pub fn passes(name: &str, solution: fn() -> Registry, mistakes: Vec<(&'static st
     assert!(failed.is_empty(), "{}", failed.join("\n\n"));
 }
 
-/// The solution of raft-d applies a repeated write twice, so its tests send each write only once.
+/// The solution of raft-d applies each copy of a repeated write. So this scenario sends its appends without retries.
 #[test]
 fn a_shrunk_run_does_not_repeat_a_write_that_is_sent_once() {
     let mistakes = modules::raft_d::mutants::registries();

@@ -44,7 +44,7 @@ fn answer(prover: &mut Prover, conditions: &[Formula], subset: usize) -> Answer 
 }
 
 /// Compares the answers for the invariant and the `more` conditions together, and for every `stride`th of their other non-empty subsets.
-/// The soak's seed chooses the first.
+/// The soak's seed chooses where these subsets begin.
 fn compare(scenario: &Scenario, model: &impl Model, more: &[&str], stride: usize) -> BruteForce {
     let registry = Registry::standard().with::<ladder::Ladder>("Ladder");
     let runner = registry.prepare(scenario).unwrap_or_else(|mistake| panic!("{mistake}"));
