@@ -18,6 +18,11 @@ concurrency:
 jobs:
   gate:
     name: ${{ github.event_name == 'schedule' && 'soak' || 'gate' }}
+    # The optimised build depends on no earlier step, so the two halves of the gate run side by side. The soak runs twice, with two seeds.
+    strategy:
+      fail-fast: false
+      matrix:
+        steps: [readme format languages clippy wasm docs interface unit, --from build]
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     # Debian 12, as root, with rustup: the gate installs Java and Chromium with apt-get. The version of Rust is fixed, because each new one
@@ -27,7 +32,10 @@ jobs:
       # Tests check that processes have ended. Without an init process, orphans would remain as zombies. Chromium needs shared memory.
       options: --init --shm-size=1g
     steps:
+      # The gate compares the assignments with those of origin/main.
       - uses: actions/checkout@v7
+        with:
+          fetch-depth: 0
       # Debian 12 has Node.js 18, and the live page needs 20.
       - uses: actions/setup-node@v7
         with:
@@ -39,14 +47,15 @@ jobs:
           apt-get update
           apt-get install -y --no-install-recommends python3 python3-venv
           rustup component add clippy rustfmt
+          git config --global --add safe.directory "$PWD"
       - if: github.event_name != 'schedule'
-        run: bash .ci/run
+        run: bash .ci/run ${{ matrix.steps }}
       - if: github.event_name == 'schedule'
         run: bash .ci/soak 60
       - if: failure() && github.event_name == 'schedule'
         uses: actions/upload-artifact@v7
         with:
-          name: soak
+          name: soak-${{ strategy.job-index }}
           path: target/soak/
 
   # The README's two commands, with the version that it names.
