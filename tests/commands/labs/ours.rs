@@ -24,8 +24,7 @@ macro_rules! in_python {
                 #[test]
                 #[ignore = "slow"]
                 fn its_mistakes_are_caught() {
-                    let language = pessimist_testing::portion(super::super::languages($name), 1)[0];
-                    super::super::check($name, language, super::super::Depth::Mistakes);
+                    super::super::check_some_mistakes($name);
                 }
             }
         })*
@@ -51,14 +50,17 @@ const SKELETON_POINTS: u32 = 20;
 /// Maximum points of a submission that skips the subject of its assignment.
 const SHORTCUT_POINTS: u32 = 60;
 
+/// Maximum number of planted mistakes that one test tries.
+const BATCH: usize = 3;
+
 /// How much of an assignment is checked.
-#[derive(Clone, Copy, PartialEq)]
+#[derive(Clone, Copy, Debug, PartialEq)]
 enum Depth {
     /// The solution and the skeleton, with `--quick`.
     Solution,
-    /// Also a portion of the planted mistakes.
-    Mistakes,
-    /// Also a sample, and all seeds.
+    /// Also a batch of the planted mistakes, which begins with the one at this index.
+    Mistakes(usize),
+    /// Also one mistake, one sample, and all seeds.
     Full,
 }
 
@@ -86,10 +88,8 @@ fn each_assignment_has_two_correct_designs_and_two_shortcuts() {
     }
 }
 
-/// Shortens a file of mistakes or samples to at most `count` entries.
-fn keep_portion(folder: &Folder, file: &str, count: usize) {
-    let text = std::fs::read_to_string(folder.0.join(file)).unwrap_or_default();
-
+/// Splits a file of mistakes or samples into its entries.
+fn entries(text: &str) -> Vec<String> {
     // An entry begins with its description, which follows an empty line. Its other paragraphs begin with a line of code.
     let mut entries: Vec<String> = Vec::new();
     for paragraph in text.split_inclusive("\n\n") {
@@ -102,20 +102,48 @@ fn keep_portion(folder: &Folder, file: &str, count: usize) {
         }
     }
 
-    let kept = if count == 0 { Vec::new() } else { portion(entries, count) };
-    folder.write(file, &kept.concat());
+    entries
+}
+
+/// Creates a teacher's copy of an assignment in `own`.
+fn copy_of(name: &str, language: &str, purpose: &str) -> Folder {
+    let folder = Folder::new(&format!("{purpose} {name} {language}"));
+    folder.expect(0, &["assignment", "new", "own", "--from", name, "--language", language]);
+    folder
+}
+
+fn read_entries(folder: &Folder, file: &str) -> Vec<String> {
+    entries(&std::fs::read_to_string(folder.0.join(file)).unwrap_or_default())
+}
+
+/// Checks one batch of an assignment's mistakes. The seed chooses among the batches of all languages at once. If it chose a language and
+/// then a batch, the two choices would depend on each other, and some mistakes would never be tried.
+fn check_some_mistakes(name: &str) {
+    let mut batches = Vec::new();
+    for language in languages(name) {
+        let mistakes = read_entries(&copy_of(name, language, "count"), &format!("own/{language}/mistakes.txt"));
+        assert!(!mistakes.is_empty(), "{name} has no mistakes in {language}");
+        batches.extend((0..mistakes.len()).step_by(BATCH).map(|first| (language, first)));
+    }
+
+    let (language, first) = portion(batches, 1)[0];
+    check(name, language, Depth::Mistakes(first));
 }
 
 fn check(name: &str, language: &str, depth: Depth) {
-    let folder = Folder::new(&format!("check {name} {language} {}", depth as u8));
-    folder.expect(0, &["assignment", "new", "own", "--from", name, "--language", language]);
-    let (mistakes, samples) = match depth {
-        Depth::Solution => (0, 0),
-        Depth::Mistakes => (3, 0),
-        Depth::Full => (1, 1),
+    let purpose = format!("check {depth:?}").replace(['(', ')'], "");
+    let folder = copy_of(name, language, &purpose);
+    let files = ["mistakes", "samples"].map(|file| format!("own/{language}/{file}.txt"));
+    let [mistakes, samples] = files.each_ref().map(|file| read_entries(&folder, file));
+
+    let kept = match depth {
+        Depth::Solution => [Vec::new(), Vec::new()],
+        Depth::Mistakes(first) => [mistakes.into_iter().skip(first).take(BATCH).collect(), Vec::new()],
+        Depth::Full => [portion(mistakes, 1), portion(samples, 1)],
     };
-    keep_portion(&folder, &format!("own/{language}/mistakes.txt"), mistakes);
-    keep_portion(&folder, &format!("own/{language}/samples.txt"), samples);
+    for (file, kept) in files.iter().zip(kept) {
+        folder.write(file, &kept.concat());
+    }
 
     let words = ["assignment", "check", "own", "--quick"];
     let printed = folder.expect(0, if depth == Depth::Full { &words[..3] } else { &words });
@@ -130,8 +158,8 @@ fn check(name: &str, language: &str, depth: Depth) {
 #[test]
 #[ignore = "needs go and java"]
 fn an_assignment_in_go_and_java_passes_its_check() {
-    check("delivery", "go", Depth::Mistakes);
-    check("delivery", "java", Depth::Mistakes);
+    check("delivery", "go", Depth::Mistakes(0));
+    check("delivery", "java", Depth::Mistakes(0));
 }
 
 #[test]
@@ -260,9 +288,9 @@ mod soak {
     #[test]
     #[ignore = "slow"]
     fn samples_get_their_points_with_a_fresh_secret() {
-        let name = portion(with_code(), 1)[0];
+        let all = with_code().flat_map(|name| samples(name).into_iter().map(move |sample| (name, sample)));
         let secret = format!("the secret of the soak with seed {}", pessimist_testing::seed());
-        for sample in portion(samples(name), 2) {
+        for (name, sample) in portion(all, 2) {
             let folder = Folder::with_lab("sample", name);
             for (path, text) in &sample.sources {
                 folder.write(&format!("lab/{path}"), text);
