@@ -13,6 +13,7 @@ mod clocks;
 mod countdown;
 mod disk;
 mod environment;
+mod invariants;
 mod network;
 mod outside;
 mod places;

@@ -290,6 +290,7 @@ impl<N: Node> World<N> {
                 self.over = Some(StopReason::Events)
             }
             Some(time) => {
+                self.assert_is_not_past(time);
                 if time > self.environment.now {
                     (self.environment.now, self.first_now) = (time, self.events);
                 } else if self.events - self.first_now >= MAX_EVENTS_AT_ONCE {
@@ -375,6 +376,7 @@ impl<N: Node> World<N> {
         sink: &mut S,
         handler: impl FnOnce(&mut N, &mut Ctx<N>),
     ) {
+        self.assert_is_awake(node);
         self.in_context(node, |state, ctx| {
             handler(state.as_mut().expect("handlers are only called while the node is up"), ctx)
         });

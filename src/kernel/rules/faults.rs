@@ -140,6 +140,7 @@ impl<N: Node> World<N> {
             }
             Fault::Drop(..) | Fault::Delay(..) | Fault::Arrive(..) | Fault::Duplicate(..) | Fault::Mark => {}
         }
+        self.assert_target_agrees(fault);
     }
 }
 
