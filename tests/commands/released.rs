@@ -193,7 +193,7 @@ fn damaged_traces_are_refused_with_their_line() {
 }
 
 /// Traces of the later releases, with the number of their events and their digests.
-const LATER_TRACES: [(&str, usize, &str); 12] = [
+const LATER_TRACES: [(&str, usize, &str); 13] = [
     ("d37e9f8a/traces/local-first-plane", 75, "fc59c78c5b777b5d"),
     ("d37e9f8a/traces/log-truncation", 279, "c11b959492b18a80"),
     ("d37e9f8a/traces/raft-paxos", 71, "32b65df331993dfb"),
@@ -206,6 +206,7 @@ const LATER_TRACES: [(&str, usize, &str); 12] = [
     ("1f3d7a72/traces/lease", 71, "0bf12603c79e45d3"),
     ("1f3d7a72/traces/python", 19, "eeaacb82c1048d0e"),
     ("d1dc06ca/traces/changed", 14, "e4997ceebd999cce"),
+    ("d8c6480b/traces/python", 19, "eeaacb82c1048d0e"),
 ];
 
 #[test]

@@ -23,7 +23,7 @@ fn runs_with_its_own_library(language: &str, releases: &[&str]) {
 #[test]
 fn programs_in_python_keep_their_digests() {
     pessimist_testing::needs_python!();
-    runs_with_its_own_library("python", &["902e2c5a", "1f3d7a72", "1507f5c2"]);
+    runs_with_its_own_library("python", &["902e2c5a", "1f3d7a72", "1507f5c2", "d8c6480b"]);
 }
 
 #[test]
@@ -81,5 +81,44 @@ fn a_hunt_keeps_its_find_and_a_class_its_adjustments() {
     let grade = "grade class/slip --assignment ./lattice --secret a-secret-for-this-sample --reports marks";
     folder.expect(0, &Vec::from_iter(grade.split(' ')));
     assert_has(&folder.read("marks/marks.csv"), &["\nright,105,", "\nslip,85,", "from 80 to 85"]);
+    assert!(!folder.0.join("marks/kept").exists(), "the stored files count as edited");
+}
+
+/// Returns the samples of `d8c6480b`, with the library in each program's folder. The samples have it only once.
+fn samples_with_a_regression_test(test: &str) -> Folder {
+    let folder = samples("d8c6480b", test);
+    for program in ["ring/buggy", "ring/fixed", "locks/python", "class/right", "class/slip"] {
+        folder.write(&format!("{program}/pessimist.py"), &folder.read("programs/python/pessimist.py"));
+    }
+    folder
+}
+
+#[test]
+fn a_regression_test_a_plot_and_a_snapshot_keep_their_results() {
+    pessimist_testing::needs_python!();
+    let folder = samples_with_a_regression_test("ring");
+
+    let regression_test = "ring/scenarios/second-token.ron";
+    assert_has(&folder.expect(1, &["run", regression_test, "--program", "ring/buggy"]), &["have a token"]);
+    folder.expect(0, &["run", regression_test, "--program", "ring/fixed"]);
+
+    // One of this scenario's two plots is missed on purpose.
+    let story = folder.expect(0, &["run", "ring/scenarios/ring.ron", "--program", "ring/fixed"]);
+    assert!(!story.contains("needs a number"), "{story}");
+
+    folder.expect(0, &["test", "programs/python", "--only", "first"]);
+}
+
+#[test]
+#[ignore = "takes seconds"]
+fn inherited_tests_and_extensions_keep_their_marks() {
+    let folder = samples_with_a_regression_test("marks");
+
+    let grade = "grade class/slip --assignment ./locks --secret a-secret-for-this-sample --roster students.csv";
+    let mut words = Vec::from_iter(grade.split(' '));
+    words.extend(["--deadline", "2026-11-02 23:59:59", "--late-points", "10", "--reports", "marks"]);
+    folder.expect(0, &words);
+
+    assert_has(&folder.read("marks/marks.csv"), &[",100,100,100,0,", ",30,100,40,1,"]);
     assert!(!folder.0.join("marks/kept").exists(), "the stored files count as edited");
 }
