@@ -201,3 +201,23 @@ fn fencing_order() {
     // Writes without a lock give the property nothing to judge.
     idle(FencingOrder, "c1 puts #0 1 \n n1 applies 1 a #0");
 }
+
+#[test]
+fn a_call_follows_both_overlapping_calls_of_its_client() {
+    let writes = "c1 puts-y #0 1 \n c1 puts #1 2 \n c1 ok #0";
+
+    let after_both = format!("{writes} \n c1 ok #1 \n c1 gets #2 \n c1 ok #2");
+    broken(SequentiallyConsistent, &after_both);
+
+    let during_one = format!("{writes} \n c1 gets #2 \n c1 ok #1 \n c1 ok #2");
+    kept(SequentiallyConsistent, &during_one);
+}
+
+#[test]
+fn a_call_that_timed_out_does_not_hide_the_order_of_later_ones() {
+    let history = "c2 puts #0 1 \n c2 ok #0 \n c1 gets #1 \n c1 ok #1 1 \n \
+                   c1 gets-y #2 \n c1 puts-y #3 1 \n c1 gives-up #3 \n c1 puts #4 2 \n c1 ok #2 \n c1 ok #4 \n \
+                   c1 gets #5 \n c1 ok #5 1";
+
+    broken(SequentiallyConsistent, history);
+}

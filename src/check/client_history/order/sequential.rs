@@ -74,6 +74,7 @@ fn problem(calls: &[Call], meaning: Meaning, is_kept: &dyn Fn(usize) -> bool) ->
 
 /// Splits a client's calls into processes that each make one call at a time, because two overlapping calls of one client have
 /// no order. A client does not wait for a call that it gave up. Such a call may take effect later; the search handles that.
+/// The search also keeps the order between calls of different processes: see [`must_wait`].
 fn in_turn(mut calls: Vec<(usize, Entry)>) -> Vec<Vec<(usize, Entry)>> {
     calls.shared_sort_by_key(|(_, entry)| entry.invoked);
     let mut processes: Vec<Vec<(usize, Entry)>> = Vec::new();
@@ -257,12 +258,15 @@ fn settle(problem: &Problem, progress: &mut Progress, order: &mut Vec<usize>) {
         for (client, calls) in problem.clients.iter().enumerate() {
             while let Some((key, entry)) = calls.get(progress.passed[client]) {
                 let fits = || step(problem, progress, *key, entry).is_some();
-                if !entry.is_certain() {
-                    progress.open.push((client, progress.passed[client]));
-                } else if entry.is_reading() && fits() {
+                let needs_no_choice = !entry.is_certain() || entry.is_reading() && fits();
+                if !needs_no_choice || must_wait(problem, progress, entry) {
+                    break;
+                }
+
+                if entry.is_certain() {
                     order.push(entry.call);
                 } else {
-                    break;
+                    progress.open.push((client, progress.passed[client]));
                 }
                 progress.passed[client] += 1;
                 goes_on = true;
@@ -270,6 +274,15 @@ fn settle(problem: &Problem, progress: &mut Progress, order: &mut Vec<usize>) {
         }
     }
     progress.open.sort_unstable();
+}
+
+/// Returns whether a call must follow one that is not ordered yet: its client had the answer to that one before it began this one.
+fn must_wait(problem: &Problem, progress: &Progress, entry: &Entry) -> bool {
+    problem.clients.iter().zip(&progress.passed).any(|(calls, passed)| {
+        // The answered calls of a process end in their order, so only the first can matter.
+        let answered = calls[*passed..].iter().find(|(_, other)| other.is_certain());
+        answered.is_some_and(|(_, other)| other.is_before(entry) && other.client == entry.client)
+    })
 }
 
 fn step(problem: &Problem, progress: &Progress, key: usize, entry: &Entry) -> Option<Datum> {
@@ -298,6 +311,7 @@ fn next(problem: &Problem, progress: &Progress) -> Vec<Progress> {
     }
     for (client, calls) in problem.clients.iter().enumerate() {
         if let Some((key, entry)) = calls.get(progress.passed[client])
+            && !must_wait(problem, progress, entry)
             && let Some(state) = step(problem, progress, *key, entry)
         {
             let mut then = Progress { last: Some(entry.call), ..after(*key, state) };
