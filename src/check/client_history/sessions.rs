@@ -53,8 +53,10 @@ pub fn monotonic_reads(calls: &[Call]) -> Result<Option<Breach>, String> {
     let missed = |(read, reading): (usize, &Reading)| {
         let seen = known.seen(read);
         let lost = shown.missing(read, reading, seen.iter().map(|(write, _)| *write));
-        let write = lost.or_else(|| shown.left_behind(reading, seen))?;
-        let earlier = seen.iter().find(|(one, _)| *one == write)?.1;
+        let (write, earlier) = match lost.or_else(|| shown.left_behind(reading, seen)) {
+            Some(write) => *seen.iter().find(|(one, _)| *one == write)?,
+            None => shown.read_in_between(reading, known.single_reads(read))?,
+        };
         let (me, before, now) = (shown.client(read), shown.tell_read(earlier), shown.tell_read(read));
         let breach = Breach::new(read, format!("{me} read {before}, then {now}: the reads went back in time"))
             .saw(format!("{me} had read {before}"), shown.calls[earlier].ended)
@@ -152,6 +154,22 @@ impl Shown<'_> {
         let last = indexes.collect::<Option<Vec<usize>>>()?.into_iter().max()?;
         let is_later = |(_, read): &&(usize, usize)| self.calls[seen[last].1].is_before(&self.calls[*read]);
         seen[last + 1..].iter().find(is_later).map(|(write, _)| *write)
+    }
+
+    /// Returns another write, with its read, that the client had read after the write of a register that it reads again now.
+    ///
+    /// [`Self::left_behind`] compares only the first read of each write. If those overlap, a later read may still prove the order.
+    fn read_in_between(&self, reading: &Reading, earlier: &[(usize, usize)]) -> Option<(usize, usize)> {
+        let [write] = reading.writes[..] else { return None };
+        if reading.foreign.is_some() || self.is_list(self.key(write)?) {
+            return None;
+        }
+
+        let position = earlier.iter().position(|(one, _)| *one == write)?;
+        let first_read = &self.calls[earlier[position].1];
+
+        let mut others = earlier[position..].iter().filter(|(other, _)| *other != write);
+        others.find(|(_, read)| first_read.is_before(&self.calls[*read])).copied()
     }
 
     /// Explains why a read is behind a write.

@@ -307,7 +307,8 @@ impl Breach {
 pub(in super::super) struct KnownWrites {
     group: Vec<usize>,
     groups: Vec<Trail>,
-    lengths: Vec<(usize, usize)>,
+    /// For each call, the lengths of `own`, `seen` and `single` in its trail when it began.
+    lengths: Vec<(usize, usize, usize)>,
 }
 
 /// The writes that a client has made and seen, in the order in which it learned of them.
@@ -315,6 +316,8 @@ pub(in super::super) struct KnownWrites {
 struct Trail {
     own: Vec<usize>,
     seen: Vec<(usize, usize)>,
+    /// Each read that showed exactly one write, after that write. Unlike in `seen`, a write may occur again.
+    single: Vec<(usize, usize)>,
     once: BTreeSet<usize>,
 }
 
@@ -331,15 +334,18 @@ impl KnownWrites {
             })
             .collect();
         let mut groups: Vec<Trail> = (0..names.len()).map(|_| Trail::default()).collect();
-        let mut lengths = vec![(0, 0); calls.len()];
+        let mut lengths = vec![(0, 0, 0); calls.len()];
         for (is_end, index) in moments(calls) {
             let trail = &mut groups[group[index]];
             if !is_end {
-                lengths[index] = (trail.own.len(), trail.seen.len());
+                lengths[index] = (trail.own.len(), trail.seen.len(), trail.single.len());
                 continue;
             }
             if shown.is_acknowledged(index) {
                 trail.own.push(index);
+            }
+            if let Some([write]) = shown.reading(index).map(|reading| &reading.writes[..]) {
+                trail.single.push((*write, index));
             }
             for write in shown.reading(index).into_iter().flat_map(|reading| &reading.writes) {
                 if trail.once.insert(*write) {
@@ -358,6 +364,11 @@ impl KnownWrites {
     /// Returns the writes that the client had seen before the call began, each with the read that showed it first.
     pub fn seen(&self, index: usize) -> &[(usize, usize)] {
         &self.groups[self.group[index]].seen[..self.lengths[index].1]
+    }
+
+    /// Returns all reads of the client that had shown exactly one write before the call began, as pairs of write and read.
+    pub fn single_reads(&self, index: usize) -> &[(usize, usize)] {
+        &self.groups[self.group[index]].single[..self.lengths[index].2]
     }
 }
 

@@ -64,6 +64,19 @@ fn kept(checkers: &[Checker], history: &str) {
 }
 
 #[test]
+fn a_client_goes_back_in_time_after_overlapping_reads() {
+    // Neither the two writes nor the first two reads have an order.
+    let overlapping = "c1 0-20 x=1 \n c2 1-21 x=2 \n c3 2-4 x?1 \n c3 3-5 x?2 \n";
+    kept(&[monotonic_reads], &format!("{overlapping} c3 6-7 x?1 \n c3 8-9 x?1"));
+    kept(&[monotonic_reads], &format!("{overlapping} c3 6-8 x?2 \n c3 7-9 x?1"));
+
+    assert_eq!(
+        broken(monotonic_reads, &format!("{overlapping} c3 6-7 x?2 \n c3 8-9 x?1")),
+        "c3 read x=2, then x=1: the reads went back in time"
+    );
+}
+
+#[test]
 fn read_your_writes_in_registers() {
     let wrote = "c1 0-1 x=1 \n c2 2-3 x=2 \n";
     assert_eq!(broken(read_your_writes, &format!("{wrote} c2 4-5 x?1")), "c2 wrote x=2, then read x=1");
