@@ -190,7 +190,7 @@ fn random(chance: &mut ChaCha8Rng, manner: Manner, count: usize, clients: usize,
 
 /// Iterates over the seeds of a test, each with its generator.
 fn seeds(count: u32) -> impl Iterator<Item = (u64, ChaCha8Rng)> {
-    (0..u64::from(count)).map(|seed| (seed, ChaCha8Rng::seed_from_u64(seed)))
+    pessimist_testing::seeds(count.into()).map(|seed| (seed, ChaCha8Rng::seed_from_u64(seed)))
 }
 
 fn holds(transactions: &[Transaction], level: Isolation) -> bool {
@@ -290,8 +290,7 @@ fn stores_that_keep_a_level_pass() {
 
 #[test]
 fn long_histories_of_many_clients_are_decided() {
-    for (seed, keys) in [10, 10, 100, 100].into_iter().enumerate() {
-        let mut chance = ChaCha8Rng::seed_from_u64(seed as u64);
+    for ((seed, mut chance), keys) in seeds(4).zip([10, 10, 100, 100]) {
         let count = pessimist_testing::cases(5000) as usize;
         let has_registers = |history: &Vec<Transaction>| {
             history.iter().flat_map(|it| &it.steps).any(|step| matches!(step, Step::Write(..)))

@@ -155,7 +155,7 @@ fn verdicts_on_small_files_agree_with_all_orders() {
         (None, ["add", "read"]),
     ] {
         let (mut broken, tries) = (0, pessimist_testing::cases(1500));
-        for seed in 0..u64::from(tries) {
+        for seed in pessimist_testing::seeds(tries.into()) {
             let (requests, text) = random(seed, object, names, 8, true);
             let expected = has_order(object, &[], &requests.iter().collect::<Vec<_>>());
             assert_eq!(contradiction(object, &text).is_none(), expected, "{object:?}, seed {seed}:\n{text}");
@@ -170,7 +170,7 @@ fn verdicts_on_small_files_agree_with_all_orders() {
 
 #[test]
 fn long_histories_of_correct_counters_and_locks_pass() {
-    for seed in 0..3 {
+    for seed in pessimist_testing::seeds(3) {
         for (object, names) in [(None, ["add", "read"]), (Some(Kind::Lock), ["acquire", "release"])] {
             assert_eq!(contradiction(object, &random(seed, object, names, 3000, false).1), None, "seed {seed}");
         }
