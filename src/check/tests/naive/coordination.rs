@@ -63,7 +63,7 @@ fn fenced_writers(run: &mut Run) {
     let (mut tokens, mut newest) = ([0; 2], [0; 3]);
     let mut writes: Vec<(usize, usize)> = Vec::new();
 
-    for step in 1..30 {
+    for step in 1..45 {
         let (client, (index, node)) = (run.below(2), run.node());
         let name = CLIENTS[client];
 

@@ -28,6 +28,10 @@ struct Run {
 }
 
 impl Run {
+    fn new(property: Property, seed: u64, sloppiness: f64) -> Self {
+        Run { property, chance: ChaCha8Rng::seed_from_u64(seed), sloppiness, lines: Vec::new() }
+    }
+
     /// Adds a line. Returns its event's number, if no `wait` precedes it.
     fn say(&mut self, line: String) -> usize {
         self.lines.push(line);
@@ -148,13 +152,31 @@ fn spaced(numbers: impl IntoIterator<Item = impl ToString>) -> String {
     numbers.into_iter().map(|number| number.to_string()).collect::<Vec<_>>().join(" ")
 }
 
+/// Names a situation, and says whether a history has it.
+type Situation = (&'static str, fn(&[Event]) -> bool);
+
+/// Requires that each situation occurs in several of a protocol's runs. Otherwise the judges would agree without being asked.
+fn assert_reaches(property: Property, protocol: fn(&mut Run), situations: &[Situation]) {
+    let mut histories = Vec::new();
+    for seed in pessimist_testing::seeds(300) {
+        let mut run = Run::new(property, seed, 0.3);
+        protocol(&mut run);
+        histories.push(read(&run.lines));
+    }
+
+    for (name, occurs) in situations {
+        let count = histories.iter().filter(|events| occurs(events)).count();
+        assert!(count >= 5, "only {count} of {} runs have {name}", histories.len());
+    }
+}
+
 /// Requires that both judges agree on every run, and that neither verdict is rare.
 fn compare(property: Property, protocol: fn(&mut Run), holds: impl Fn(&[Event]) -> bool) {
     let runs = pessimist_testing::cases(1500);
     let (mut sloppiness, mut broken): (f64, u32) = (0.1, 0);
 
-    for seed in 0..runs {
-        let mut run = Run { property, chance: ChaCha8Rng::seed_from_u64(seed.into()), sloppiness, lines: Vec::new() };
+    for seed in pessimist_testing::seeds(runs.into()) {
+        let mut run = Run::new(property, seed, sloppiness);
         protocol(&mut run);
 
         let history = run.lines.join("\n");

@@ -1,64 +1,70 @@
-//! Replicated stores. Calls do not overlap here, so a larger value is a later write, and 0 stands for none.
+//! Replicated stores. Calls overlap, even those of one client, and they fail or time out. Each write has its own value, and 0 stands
+//! for none.
 
-use super::{CLIENTS, Event, NODES, Run, all, closure, compare, is_running, last, pairs, since_boot, spaced};
+use super::{
+    CLIENTS, Event, NODES, Run, all, assert_reaches, closure, compare, is_running, last, pairs, since_boot, spaced,
+};
 use crate::Property::*;
+use std::collections::BTreeSet;
 
 /// The ends of the verbs for the two keys.
 const KEYS: [&str; 2] = ["", "-y"];
 
-/// Clients ask any replica. A sloppy one delays or loses copies, accepts old ones, and loses values at a restart.
+/// Maximum number of calls for which clients wait at the same time.
+const MOST_OPEN: usize = 3;
+
+/// A call, as the sloppy protocol sees it. A write's value is its id.
+#[derive(Clone, Copy)]
+struct Request {
+    id: usize,
+    client: usize,
+    replica: usize,
+    key: usize,
+    is_write: bool,
+    /// The value that it has read or written, if it has taken effect.
+    result: Option<usize>,
+}
+
+#[derive(Default)]
+struct Store {
+    /// The writes in the order in which they took effect. A write's index is its version.
+    writes: Vec<Request>,
+    /// The version that each replica holds of each key.
+    held: [[Option<usize>; 2]; 3],
+    /// The calls for which clients wait.
+    open: Vec<Request>,
+    /// The writes that timed out while they were in flight.
+    late: Vec<Request>,
+    last_id: usize,
+    /// Whether each client always asks the same replica.
+    is_sticky: bool,
+}
+
+/// Clients ask any replica. Without slips, a call takes effect on all replicas at one moment. A sloppy store delays or loses copies,
+/// accepts old ones, loses values at a restart, and reports the failure of a write that has taken effect.
 fn registers(run: &mut Run) {
-    let mut held = [[0; 2]; 3];
-    let mut copies: Vec<(usize, usize)> = Vec::new();
-    let mut ids = 0..;
-    let is_sticky = run.one_in(2);
+    let mut store = Store { is_sticky: run.one_in(2), ..Store::default() };
+    let steps = match run.property {
+        MonotonicWrites | WritesFollowReads => 240,
+        MonotonicReads | NoResurrection => 150,
+        _ => 90,
+    };
 
-    for value in 1..if matches!(run.property, MonotonicWrites | WritesFollowReads) { 90 } else { 24 } {
-        let (client, key) = (run.below(2), run.below(2));
-        let (mut index, name, suffix) = (run.below(3), CLIENTS[client], KEYS[key]);
-        if is_sticky {
-            index = client;
+    for _ in 0..steps {
+        match run.below(20) {
+            0..=5 if store.open.len() < MOST_OPEN => store.begin(run),
+            0..=14 => store.advance(run),
+            15 => store.deliver_late_write(run),
+            // A replica that restarts forgets which values it has dropped, so that they cannot come back.
+            16..=17 if run.property == NoResurrection && !run.one_in(4) => store.deliver_copy(run),
+            16..=17 => store.restart(run),
+            _ => store.deliver_copy(run),
         }
+    }
 
-        match run.below(10) {
-            0..=2 => {
-                let id = ids.next().unwrap();
-                run.say(format!("{name} puts{suffix} #{id} {value}"));
-                for (other, node) in NODES.iter().enumerate() {
-                    if other == index || !run.slips() {
-                        held[other][key] = value;
-                        run.say(format!("{node} holds{suffix} {value}"));
-                    }
-                }
-                run.say(format!("{name} ok #{id}"));
-                copies.push((key, value));
-            }
-
-            3..=6 if !matches!(run.property, WritesKept | NoResurrection) => {
-                let id = ids.next().unwrap();
-                run.say(format!("{name} gets{suffix} #{id}"));
-                run.say(format!("{name} ok #{id} {}", spaced(Some(held[index][key]).filter(|it| *it > 0))));
-            }
-
-            5..=7 => {
-                run.restart(NODES[index]);
-                for (suffix, value) in KEYS.iter().zip(&mut held[index]).filter(|(_, value)| **value > 0) {
-                    if run.slips() {
-                        *value = 0;
-                    } else {
-                        run.say(format!("{} holds{suffix} {value}", NODES[index]));
-                    }
-                }
-            }
-
-            _ => {
-                if let Some((key, copy)) = run.any(&copies).filter(|(key, it)| *it > held[index][*key] || run.slips())
-                {
-                    held[index][key] = copy;
-                    run.say(format!("{} holds{} {copy}", NODES[index], KEYS[key]));
-                }
-            }
-        }
+    // A write is lost only if all replicas lose it.
+    if run.property == WritesKept {
+        (0..9).for_each(|_| store.restart(run));
     }
 
     if run.one_in(4) {
@@ -66,71 +72,340 @@ fn registers(run: &mut Run) {
     }
 }
 
+impl Store {
+    fn begin(&mut self, run: &mut Run) {
+        self.last_id += 1;
+        let id = self.last_id;
+        let client = run.below(CLIENTS.len());
+        let replica = if self.is_sticky { client } else { run.below(NODES.len()) };
+        let key = run.below(KEYS.len());
+        let is_write = run.below(7) < 3;
+
+        if is_write {
+            run.say(format!("{} puts{} #{id} {id}", CLIENTS[client], KEYS[key]));
+        } else {
+            run.say(format!("{} gets{} #{id}", CLIENTS[client], KEYS[key]));
+        }
+
+        self.open.push(Request { id, client, replica, key, is_write, result: None });
+    }
+
+    /// Lets an open call take effect, or end.
+    fn advance(&mut self, run: &mut Run) {
+        if self.open.is_empty() {
+            return;
+        }
+
+        let request = self.open.remove(run.below(self.open.len()));
+        let client = CLIENTS[request.client];
+        let id = request.id;
+
+        match (run.below(12), request.result) {
+            (0, _) => {
+                run.say(format!("{client} gives-up #{id}"));
+
+                // The request may have taken effect already, be lost, or still be in flight.
+                if request.is_write && request.result.is_none() && !run.one_in(4) {
+                    self.late.push(request);
+                }
+            }
+
+            (1, result) if result.is_none() || run.slips() => _ = run.say(format!("{client} failed #{id}")),
+
+            (_, None) => {
+                let result = Some(self.execute(run, request));
+                self.open.push(Request { result, ..request });
+            }
+
+            (_, Some(value)) if request.is_write || value == 0 => _ = run.say(format!("{client} ok #{id}")),
+            (_, Some(value)) => _ = run.say(format!("{client} ok #{id} {value}")),
+        }
+    }
+
+    /// Lets a call take effect. Returns the value that it reads or writes.
+    fn execute(&mut self, run: &mut Run, request: Request) -> usize {
+        if !request.is_write {
+            return self.held[request.replica][request.key].map_or(0, |version| self.writes[version].id);
+        }
+
+        self.writes.push(request);
+        for replica in 0..NODES.len() {
+            if replica == request.replica || !run.slips() {
+                self.hold(run, replica, self.writes.len() - 1);
+            }
+        }
+
+        request.id
+    }
+
+    fn hold(&mut self, run: &mut Run, replica: usize, version: usize) {
+        let Request { id, key, .. } = self.writes[version];
+
+        self.held[replica][key] = Some(version);
+        run.say(format!("{} holds{} {id}", NODES[replica], KEYS[key]));
+    }
+
+    fn deliver_late_write(&mut self, run: &mut Run) {
+        if let Some(request) = self.late.pop() {
+            self.execute(run, request);
+        }
+    }
+
+    fn deliver_copy(&mut self, run: &mut Run) {
+        if self.writes.is_empty() {
+            return;
+        }
+
+        let replica = run.below(NODES.len());
+        let version = run.below(self.writes.len());
+        let is_newer = Some(version) > self.held[replica][self.writes[version].key];
+
+        if is_newer || run.slips() {
+            self.hold(run, replica, version);
+        }
+    }
+
+    fn restart(&mut self, run: &mut Run) {
+        let (replica, node) = run.node();
+        run.restart(node);
+
+        for version in std::mem::take(&mut self.held[replica]).into_iter().flatten() {
+            if !run.slips() {
+                self.hold(run, replica, version);
+            }
+        }
+    }
+}
+
+#[derive(Clone, Copy, PartialEq)]
+enum Outcome {
+    Ok,
+    Failed,
+    /// The call timed out, or is still open at the end.
+    Unknown,
+}
+
+/// A call, as a naive judge sees it.
 struct Call<'a> {
     client: &'a str,
     is_write: bool,
     key: &'a str,
     value: i64,
     began: usize,
+    /// The position of its last line; `usize::MAX` if it is still open at the end.
     ended: usize,
+    outcome: Outcome,
 }
 
-fn calls(events: &[Event]) -> Vec<Call<'_>> {
-    let calls = all(events, "ok").into_iter().map(|end| {
-        let begin = last(events, &end.node, &["puts", "gets", "puts-y", "gets-y"], end.at).unwrap();
+impl Call<'_> {
+    /// Returns whether it was acknowledged before a position. A call that timed out may take effect at any later time.
+    fn is_done_before(&self, position: usize) -> bool {
+        self.outcome == Outcome::Ok && self.ended < position
+    }
+
+    /// Returns whether its client had the answer when it began another call.
+    fn precedes_in_session(&self, other: &Call) -> bool {
+        self.client == other.client && self.is_done_before(other.began)
+    }
+
+    /// Returns whether this is a read that returned the value of this write.
+    fn shows(&self, write: &Call) -> bool {
+        !self.is_write && write.is_write && self.value == write.value
+    }
+}
+
+fn all_calls(events: &[Event]) -> Vec<Call<'_>> {
+    let mut calls = Vec::new();
+
+    for begin in events.iter().filter(|it| it.verb.starts_with("puts") || it.verb.starts_with("gets")) {
         let is_write = begin.verb.starts_with("puts");
-        let value = if is_write { begin.number(1) } else { end.number(1) };
+        let end = events[begin.at + 1..].iter().find(|it| it.words.first() == begin.words.first());
 
-        Call { client: &end.node, is_write, key: &begin.verb[4..], value, began: begin.at, ended: end.at }
-    });
+        let value = if is_write { begin.number(1) } else { end.map_or(0, |end| end.number(1)) };
+        let ended = end.map_or(usize::MAX, |end| end.at);
+        let outcome = match end.map(|end| end.verb.as_str()) {
+            Some("ok") => Outcome::Ok,
+            Some("failed") => Outcome::Failed,
+            _ => Outcome::Unknown,
+        };
 
-    calls.collect()
+        let key = &begin.verb["puts".len()..];
+        calls.push(Call { client: &begin.node, is_write, key, value, began: begin.at, ended, outcome });
+    }
+
+    calls
 }
 
-/// Returns whether no read is behind an earlier call of its key that `counts`.
-fn no_read_is_behind(events: &[Event], counts: fn(&Call, &Call) -> bool) -> bool {
-    let calls = calls(events);
-    let mut reads = pairs(&calls).filter(|(earlier, read)| !read.is_write && earlier.key == read.key);
+/// Returns the answered reads, and the writes that may have taken effect.
+fn calls(events: &[Event]) -> Vec<Call<'_>> {
+    let mut calls = all_calls(events);
+    calls.retain(|call| call.outcome == Outcome::Ok || call.is_write && call.outcome == Outcome::Unknown);
+    calls
+}
 
-    reads.all(|(earlier, read)| !counts(earlier, read) || earlier.value <= read.value)
+fn reads<'a>(calls: &'a [Call]) -> impl Iterator<Item = &'a Call<'a>> {
+    calls.iter().filter(|call| !call.is_write)
+}
+
+fn writes<'a>(calls: &'a [Call]) -> impl Iterator<Item = &'a Call<'a>> {
+    calls.iter().filter(|call| call.is_write)
+}
+
+/// Returns the write of a value; `None` for 0, and for the value of a failed write.
+fn writer<'a>(calls: &'a [Call], value: i64) -> Option<&'a Call<'a>> {
+    writes(calls).find(|write| write.value == value)
+}
+
+/// Returns the events in which replicas store a value.
+fn changes(events: &[Event]) -> impl Iterator<Item = &Event> {
+    events.iter().filter(|it| it.verb.starts_with("holds"))
+}
+
+/// Returns whether two calls overlap, both are acknowledged, and they have this relation.
+fn has_overlap(events: &[Event], relation: fn(&Call, &Call) -> bool) -> bool {
+    let mut calls = all_calls(events);
+    calls.retain(|call| call.outcome == Outcome::Ok);
+
+    pairs(&calls).any(|(first, second)| second.began < first.ended && relation(first, second))
+}
+
+/// Returns whether some write ends with this outcome, and the first arrival of its value at a replica fits.
+fn has_write(events: &[Event], outcome: Outcome, fits: fn(&Call, Option<usize>) -> bool) -> bool {
+    writes(&all_calls(events)).any(|write| {
+        let arrival = changes(events).find(|it| it.number(0) == write.value).map(|it| it.at);
+        write.outcome == outcome && write.ended < events.len() && fits(write, arrival)
+    })
+}
+
+fn has_read_of_timed_out_write(events: &[Event]) -> bool {
+    let calls = calls(events);
+    let mut unknown = writes(&calls).filter(|write| write.outcome == Outcome::Unknown);
+
+    unknown.any(|write| reads(&calls).any(|read| read.shows(write) && write.ended < read.began))
+}
+
+#[test]
+fn calls_overlap_fail_and_time_out() {
+    use Outcome::{Failed, Unknown};
+
+    assert_reaches(
+        Linearizable,
+        registers,
+        &[
+            ("overlapping calls of one client", |it| has_overlap(it, |a, b| a.client == b.client)),
+            ("overlapping writes of a key", |it| has_overlap(it, |a, b| a.key == b.key && a.is_write && b.is_write)),
+            ("a read during a write", |it| has_overlap(it, |a, b| a.key == b.key && a.is_write && !b.is_write)),
+            ("a failed write without effect", |it| has_write(it, Failed, |_, arrival| arrival.is_none())),
+            ("a failed write with effect", |it| has_write(it, Failed, |_, arrival| arrival.is_some())),
+            ("a timeout without effect", |it| has_write(it, Unknown, |_, arrival| arrival.is_none())),
+            ("a timeout after the effect", |it| {
+                has_write(it, Unknown, |write, at| at.is_some_and(|at| at < write.ended))
+            }),
+            ("an effect after the timeout", |it| has_write(it, Unknown, |write, at| at > Some(write.ended))),
+            ("a read of a write that timed out", has_read_of_timed_out_write),
+            ("a call that never ends", |it| all_calls(it).iter().any(|call| call.ended == usize::MAX)),
+        ],
+    );
+}
+
+/// Returns whether a write had certainly taken effect before another began: it was acknowledged, or a read had shown it.
+fn is_older(calls: &[Call], write: &Call, other: &Call) -> bool {
+    write.is_done_before(other.began) || calls.iter().any(|read| read.shows(write) && read.ended < other.began)
+}
+
+/// Returns whether a value of a write's key is certainly older than that write.
+fn is_behind(calls: &[Call], value: i64, write: &Call) -> bool {
+    value == 0 || writer(calls, value).is_some_and(|source| is_older(calls, source, write))
+}
+
+fn misses(calls: &[Call], read: &Call, write: &Call) -> bool {
+    read.key == write.key && is_behind(calls, read.value, write)
+}
+
+/// Finds the writes that a client knew of when it began a call.
+type Known = for<'a> fn(&'a [Call<'a>], &Call) -> Vec<&'a Call<'a>>;
+
+fn written_before<'a>(calls: &'a [Call<'a>], call: &Call) -> Vec<&'a Call<'a>> {
+    writes(calls).filter(|write| write.precedes_in_session(call)).collect()
+}
+
+fn seen_before<'a>(calls: &'a [Call<'a>], call: &Call) -> Vec<&'a Call<'a>> {
+    let earlier = reads(calls).filter(|read| read.precedes_in_session(call));
+    earlier.filter_map(|read| writer(calls, read.value)).collect()
+}
+
+fn misses_known_write(calls: &[Call], known: Known) -> bool {
+    reads(calls).any(|read| known(calls, read).iter().any(|write| misses(calls, read, write)))
+}
+
+/// Returns whether a client reads one write, then another of the same key, then the first again.
+fn returns_to_a_write(calls: &[Call]) -> bool {
+    let reads: Vec<&Call> = reads(calls).filter(|read| writer(calls, read.value).is_some()).collect();
+
+    pairs(&reads).filter(|(first, last)| first.value == last.value).any(|(first, last)| {
+        let mut others = reads.iter().filter(|other| other.key == first.key && other.value != first.value);
+        others.any(|other| first.precedes_in_session(other) && other.precedes_in_session(last))
+    })
 }
 
 #[test]
 fn read_your_writes() {
-    compare(ReadYourWrites, registers, |it| no_read_is_behind(it, |a, read| a.is_write && a.client == read.client));
+    compare(ReadYourWrites, registers, |events| !misses_known_write(&calls(events), written_before));
 }
 
 #[test]
 fn monotonic_reads() {
-    compare(MonotonicReads, registers, |it| no_read_is_behind(it, |a, read| !a.is_write && a.client == read.client));
+    compare(MonotonicReads, registers, |events| {
+        let calls = calls(events);
+        !misses_known_write(&calls, seen_before) && !returns_to_a_write(&calls)
+    });
+}
+
+/// Returns whether some order of all calls explains the reads, and keeps each pair for which `must_precede` is true.
+///
+/// No call must follow a write with an unknown outcome. So such a write can come last, which is the same as having no effect.
+fn has_order(calls: &[Call], must_precede: fn(&Call, &Call) -> bool) -> bool {
+    // Each state has the indexes of the calls that are not ordered yet, and the values of the keys.
+    let mut stack = vec![(Vec::from_iter(0..calls.len()), [0; KEYS.len()])];
+    let mut visited = BTreeSet::new();
+
+    while let Some((left, values)) = stack.pop() {
+        if left.is_empty() {
+            return true;
+        }
+
+        for &next in &left {
+            let call = &calls[next];
+            let key = usize::from(call.key == KEYS[1]);
+            let fits = call.is_write || call.value == values[key];
+            if !fits || left.iter().any(|other| must_precede(&calls[*other], call)) {
+                continue;
+            }
+
+            let rest: Vec<usize> = left.iter().copied().filter(|other| *other != next).collect();
+            let mut values = values;
+            values[key] = call.value;
+
+            if visited.insert((rest.clone(), values)) {
+                stack.push((rest, values));
+            }
+        }
+    }
+
+    false
 }
 
 #[test]
 fn linearizable() {
-    compare(Linearizable, registers, |events| no_read_is_behind(events, |earlier, _| earlier.is_write));
-}
-
-fn has_interleaving(sessions: [&[&Call]; 2], store: [i64; 2]) -> bool {
-    let can_go_on = |client: usize| {
-        let Some((call, rest)) = sessions[client].split_first() else { return false };
-        let (mut sessions, mut store) = (sessions, store);
-        let value = &mut store[usize::from(call.key == KEYS[1])];
-
-        let fits = call.is_write || *value == call.value;
-        (sessions[client], *value) = (rest, call.value);
-        fits && has_interleaving(sessions, store)
-    };
-
-    sessions.iter().all(|it| it.is_empty()) || can_go_on(0) || can_go_on(1)
+    compare(Linearizable, registers, |events| {
+        has_order(&calls(events), |one, other| one.is_done_before(other.began))
+    });
 }
 
 #[test]
 fn sequential_consistency() {
     compare(SequentiallyConsistent, registers, |events| {
-        let calls = calls(events);
-        let [one, other] = CLIENTS.map(|client| calls.iter().filter(|it| it.client == client).collect::<Vec<_>>());
-
-        has_interleaving([&one, &other], [0; 2])
+        has_order(&calls(events), |one, other| one.precedes_in_session(other))
     });
 }
 
@@ -138,17 +413,21 @@ fn sequential_consistency() {
 fn causal_consistency() {
     compare(CausallyConsistent, registers, |events| {
         let calls = calls(events);
-        let is_source = |write: usize, read: usize| calls[write].is_write && calls[write].value == calls[read].value;
-        let depends = closure(calls.len(), |a, b| a < b && (calls[a].client == calls[b].client || is_source(a, b)));
+        let indexes = || 0..calls.len();
+        let leads = closure(calls.len(), |a, b| calls[a].precedes_in_session(&calls[b]) || calls[b].shows(&calls[a]));
 
-        let indexes: Vec<usize> = (0..calls.len()).collect();
-        !pairs(&indexes).any(|(&write, &read)| {
-            let is_overwritten =
-                calls[read].value == 0 || (0..write).any(|it| is_source(it, read) && depends[it][write]);
-            let is_pair = calls[write].is_write && !calls[read].is_write && calls[write].key == calls[read].key;
+        let has_cycle = indexes().any(|call| leads[call][call]);
+        let is_explained = |read: usize| {
+            let is_of_key = |write: &usize| calls[*write].is_write && calls[*write].key == calls[read].key;
+            let mut past = indexes().filter(is_of_key).filter(|write| leads[*write][read]);
 
-            is_pair && depends[write][read] && is_overwritten
-        })
+            match indexes().find(|write| calls[read].shows(&calls[*write])) {
+                Some(source) => !past.any(|write| leads[source][write]),
+                None => calls[read].value == 0 && past.next().is_none(),
+            }
+        };
+
+        !has_cycle && indexes().filter(|call| !calls[*call].is_write).all(is_explained)
     });
 }
 
@@ -162,46 +441,50 @@ fn held(events: &[Event], node: &str, key: &str, before: usize) -> i64 {
     stored(events, node, key, before).pop().unwrap_or(0)
 }
 
-/// Returns whether no write takes effect without a cause: an earlier write or read of its client.
-fn keeps_causes(events: &[Event], of_writes: bool) -> bool {
+/// Returns whether some replica gets a cause for the first time after it has held the write.
+fn arrives_after(events: &[Event], cause: &Call, write: &Call) -> bool {
+    NODES.iter().any(|node| {
+        let arrival = |call: &Call| changes(events).position(|it| it.node == *node && it.number(0) == call.value);
+        arrival(write).is_some_and(|write| arrival(cause) > Some(write))
+    })
+}
+
+/// Returns whether some client sees a write, and then misses its cause.
+fn is_seen_without(calls: &[Call], cause: &Call, write: &Call) -> bool {
+    let mut showing = reads(calls).filter(|read| read.shows(write));
+    showing.any(|first| reads(calls).any(|later| first.precedes_in_session(later) && misses(calls, later, cause)))
+}
+
+/// Returns whether some replica has stored a write, and lacks its cause.
+fn is_stored_without(events: &[Event], calls: &[Call], cause: &Call, write: &Call) -> bool {
+    changes(events).any(|it| {
+        stored(events, &it.node, write.key, it.at + 1).contains(&write.value)
+            && is_behind(calls, held(events, &it.node, cause.key, it.at + 1), cause)
+    })
+}
+
+/// Returns whether no write takes effect without a cause: a write that its client had made, or seen.
+fn keeps_causes(events: &[Event], causes: Known) -> bool {
     let calls = calls(events);
-    let changes: Vec<&Event> = events.iter().filter(|it| it.verb.starts_with("holds")).collect();
 
     let is_early = |cause: &Call, write: &Call| {
         if cause.key == write.key {
-            return NODES.iter().any(|node| {
-                let first =
-                    |call: &Call| changes.iter().position(|it| it.node == *node && it.number(0) == call.value);
-                first(write).is_some_and(|write| first(cause) > Some(write))
-            });
+            return arrives_after(events, cause, write);
         }
-
-        let is_missed = pairs(&calls).any(|(shows, misses)| {
-            let are_reads = !shows.is_write && !misses.is_write && shows.client == misses.client;
-            are_reads && shows.value == write.value && misses.key == cause.key && misses.value < cause.value
-        });
-
-        is_missed
-            && changes.iter().any(|it| {
-                stored(events, &it.node, write.key, it.at + 1).contains(&write.value)
-                    && held(events, &it.node, cause.key, it.at + 1) < cause.value
-            })
+        is_seen_without(&calls, cause, write) && is_stored_without(events, &calls, cause, write)
     };
 
-    !pairs(&calls).any(|(cause, write)| {
-        let is_cause = cause.client == write.client && cause.is_write == of_writes && cause.value > 0;
-        write.is_write && is_cause && is_early(cause, write)
-    })
+    !writes(&calls).any(|write| causes(&calls, write).iter().any(|cause| is_early(cause, write)))
 }
 
 #[test]
 fn monotonic_writes() {
-    compare(MonotonicWrites, registers, |events| keeps_causes(events, true));
+    compare(MonotonicWrites, registers, |events| keeps_causes(events, written_before));
 }
 
 #[test]
 fn writes_follow_reads() {
-    compare(WritesFollowReads, registers, |events| keeps_causes(events, false));
+    compare(WritesFollowReads, registers, |events| keeps_causes(events, seen_before));
 }
 
 #[test]
@@ -217,10 +500,23 @@ fn convergence() {
 #[test]
 fn writes_kept() {
     compare(WritesKept, registers, |events| {
-        let is_kept =
-            |write: &Call| NODES.iter().any(|node| held(events, node, write.key, events.len()) >= write.value);
-        calls(events).iter().filter(|call| call.is_write).all(is_kept)
+        let calls = calls(events);
+
+        // Some node must hold the write itself, or one that may have taken effect after it.
+        writes(&calls).filter(|write| write.outcome == Outcome::Ok).all(|write| {
+            let values = NODES.map(|node| held(events, node, write.key, events.len()));
+            values.iter().filter_map(|value| writer(&calls, *value)).any(|it| !it.is_done_before(write.began))
+        })
     });
+}
+
+/// Returns the event in which a replica had dropped the value that it stores again now, if it has not booted since.
+fn dropped_before<'a>(events: &'a [Event], back: &Event) -> Option<&'a Event> {
+    let mut earlier = since_boot(events, &back.node, back.at);
+    earlier.retain(|it| it.verb == back.verb);
+
+    let last_held = earlier.iter().rposition(|it| it.words == back.words)?;
+    earlier.get(last_held + 1).copied()
 }
 
 #[test]
@@ -228,17 +524,12 @@ fn no_resurrection() {
     compare(NoResurrection, registers, |events| {
         let calls = calls(events);
 
-        !events.iter().filter(|it| it.verb.starts_with("holds")).any(|back| {
-            let (key, value) = (&back.verb[5..], back.number(0));
-            let own: Vec<&Event> =
-                since_boot(events, &back.node, back.at).into_iter().filter(|it| it.verb == back.verb).collect();
+        !changes(events).any(|back| {
+            let Some(write) = writer(&calls, back.number(0)) else { return false };
+            let Some(dropped) = dropped_before(events, back) else { return false };
 
-            let Some(dropped) = own.iter().rposition(|it| it.number(0) == value).and_then(|at| own.get(at + 1))
-            else {
-                return false;
-            };
-            let mut newer = calls.iter().filter(|it| it.is_write && it.key == key && it.value > value);
-            newer.any(|it| it.began < dropped.at && it.ended < back.at)
+            let mut newer = writes(&calls).filter(|it| it.key == write.key && is_older(&calls, write, it));
+            newer.any(|it| it.began < dropped.at && it.is_done_before(back.at))
         })
     });
 }
