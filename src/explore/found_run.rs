@@ -13,8 +13,8 @@ pub fn failed_claim(searched: Searched<'_>) -> Option<String> {
     property.or(condition).or(goal)
 }
 
-/// Lets the messages arrive that are in flight at a deadlock. A search omits arrivals without an effect, but here they show who does not
-/// answer. Without them, the run would only seem to be cut short.
+/// Lets the messages arrive that are in flight at a deadlock. That happens only on a network that keeps its messages for ever. Their
+/// arrivals have no effect, but they show who does not answer. Without them, the run would only seem to be cut short.
 pub fn add_ignored_arrivals(scenario: &Scenario, runner: &dyn Runner, report: &mut Report) {
     let Some(found) = report.found.as_mut().filter(|found| found.trouble == Trouble::Missed) else { return };
     let runner = runner.replanned(Plan { schedule: Some(found.schedule.clone()), ..scenario.plan.clone() });

@@ -35,10 +35,13 @@ pub use failure::{
 pub use first_failure::{first_failing_seed, lowest_failing};
 pub use found_run::{add_ignored_arrivals, failed_claim};
 pub use missing_fields::missing_field;
-pub use omissions::search_omissions;
+pub use omissions::{nodes_with_overlapping_calls, result_omissions, search_omissions};
 pub use parallel::in_parallel;
 pub use regression::{regression_note, regression_test};
-pub use search::{Ended, Found, Limits, Looked, Marks, Options, Report, SearchStrategy, Trouble, search};
+pub use search::{
+    DetailedReport, Ended, Found, Limits, Looked, Marks, Options, Report, SearchStrategy, Trouble, search,
+    search_in_detail,
+};
 pub use sweep::mark::{ProcessMark, ProgramMark};
 pub use sweep::program_files::ProgramFiles;
 pub use verdict::{Searched, Verdict, has_judged_nothing, is_undecided, limits_of, marks_in, marks_of};

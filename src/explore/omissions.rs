@@ -3,10 +3,11 @@
 use pessimist_check::watch::{Goal, JUDGED};
 use pessimist_check::{Claim, Invariant, Property, State, condition};
 use pessimist_condition::{Formula, formula_of, parse_as_function};
-use pessimist_kernel::search::Network;
+use pessimist_kernel::search::{Network, Space};
 use pessimist_kernel::{Action, CLIENTS, LinkAction, MessageAction, NodeAction, NodeSelector, Plan, Trigger};
 use pessimist_node::{NodeId, OperationId, Retry, SortedMap, SortedSet, first_contact, quoted};
-use pessimist_scenario::{Expectation, Registry, Scenario, servers_of_clients};
+use pessimist_scenario::{Expectation, Exploration, Registry, Scenario, servers_of_clients};
+use pessimist_trace::count_of;
 
 /// The use that a search makes of a fault or an expectation.
 enum Use {
@@ -52,7 +53,7 @@ pub fn search_omissions(registry: &Registry, scenario: &Scenario) -> Vec<String>
     }
 
     sentences.extend(further_crashes(scenario));
-    sentences.extend(losses_in_crashes(scenario));
+    sentences.extend(hopes_of_goals(scenario));
     sentences.extend(overlapping_calls(&scenario.plan));
     sentences.extend(mixed_order(scenario));
     sentences.extend(unasked_server(registry, scenario));
@@ -182,24 +183,64 @@ fn further_crashes(scenario: &Scenario) -> Option<String> {
         .then(|| format!("all {listed} crashes in one run; write explore: (crashes: {listed})"))
 }
 
-/// Says that messages wait for a crashed node in a search, although a run loses them.
-fn losses_in_crashes(scenario: &Scenario) -> Option<String> {
-    let bounds = &scenario.exploration.bounds;
-    // Otherwise a loss has the same effect as a long delay.
-    let matters = bounds.network == Network::Ordered || !scenario.exploration.ends.is_empty();
-    (matters && bounds.crashes != Some(0) && bounds.drops == Some(0))
-        .then(|| "messages that are lost because their receiver is down; add explore: (drops: 1)".to_owned())
+/// Returns the runs that a search for goals of every run leaves out, because it assumes that things go on.
+fn hopes_of_goals(scenario: &Scenario) -> Vec<String> {
+    let Exploration { bounds, ends, .. } = &scenario.exploration;
+    let omitted = [
+        (
+            bounds.crashes != Some(0),
+            "runs in which a crashed node stays down, or misses an operation; in a search it restarts, and the operation waits",
+        ),
+        (
+            bounds.network == Network::Duplicating,
+            "runs in which a message arrives only once, and too early; with network: Duplicating it keeps arriving",
+        ),
+    ];
+    let applying = omitted.into_iter().filter(|(applies, _)| *applies && !ends.is_empty());
+    applying.map(|(_, sentence)| sentence.to_owned()).collect()
 }
 
-/// Says that a search starts the operations of a node one after the other, if the scenario starts two of them at once.
+/// Says that a search starts the operations of a node one after the other, if a run may not.
 fn overlapping_calls(plan: &Plan) -> Option<String> {
-    let mut starts = SortedSet::new();
-    let second = plan.commands().ok()?.into_iter().find(|command| match plan.rules[command.rule].trigger {
-        Trigger::At(time) => !starts.insert((command.client, time)),
-        _ => false,
-    })?;
-    let node = plan.cluster.name(second.client);
-    Some(format!("operations of {node} that overlap; a search starts each after the end of the last, so use `sweep`"))
+    let nodes = nodes_with_overlapping_calls(plan);
+    let how =
+        "a search starts them in the order of the file, each after the last has ended. `sweep` lets them overlap";
+    (!nodes.is_empty()).then(|| format!("operations of {} that overlap; {how}", nodes.join(", ")))
+}
+
+/// Returns the nodes that can get an operation while another one is in progress. Only a loop waits for its last operation.
+pub fn nodes_with_overlapping_calls(plan: &Plan) -> Vec<&str> {
+    let mut last_rules = SortedMap::new();
+    let mut nodes = SortedSet::new();
+    for command in plan.commands().unwrap_or_default() {
+        let is_loop = matches!(plan.rules[command.rule].trigger, Trigger::Loop { .. });
+        if last_rules.insert(command.client, command.rule).is_some_and(|rule| rule != command.rule || !is_loop) {
+            nodes.insert(command.client);
+        }
+    }
+    nodes.into_iter().map(|node| plan.cluster.name(node)).collect()
+}
+
+/// Returns a sentence for each omission that only the search itself knows of. `cut_short` has the marks of goals that some run had not
+/// reached when it had used up its timeouts.
+pub fn result_omissions(exploration: &Exploration, space: &dyn Space, cut_short: u64) -> Vec<String> {
+    let Exploration { bounds, wanted, ends, .. } = exploration;
+    let mut sentences = Vec::new();
+
+    for (index, goal) in ends.iter().enumerate() {
+        if let Some(timeouts) = bounds.timeouts.filter(|_| cut_short >> wanted.eventually(index) & 1 == 1) {
+            sentences.push(format!(
+                "runs that have not reached {goal} after {}, while a timer is still set; they may never reach it. Allow more timeouts, or use `hunt`",
+                count_of(timeouts.into(), "timeout")
+            ));
+        }
+    }
+
+    if space.sees_messages() && bounds.duplicates != Some(0) && bounds.network != Network::Duplicating {
+        let how = "in a search, the copy is in flight only after the original has arrived";
+        sentences.push(format!("a message and its duplicate in flight together; {how}"));
+    }
+    sentences
 }
 
 /// Says that a search has one kind of network, if only some links of the scenario keep their order.

@@ -180,10 +180,10 @@ impl<'a> Searched<'a> {
                 Goal::Applied(_) => {
                     (Standing::Broken, ": in some run, no fact Applied names it in the field operation")
                 }
-                _ => (Standing::Broken, " is not reached in every run"),
+                _ => (Standing::Broken, ": some run never reaches it"),
             },
             Ended::Complete | Ended::Depth(_) | Ended::Walked(_) if !is_seen => {
-                (Standing::Broken, ": no run reaches it, or ends, within the limits of this search")
+                (Standing::Broken, ": within the limits of this search, no run ends, and not all runs reach it")
             }
             Ended::Complete => (Standing::Held, " is reached in every run"),
             Ended::Depth(_) | Ended::Walked(_) => (Standing::Held, ": reached in every run that ended"),

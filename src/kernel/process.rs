@@ -9,7 +9,7 @@ use crate::random::draw::{Draw, derive_key, subject};
 use crate::rules::in_force::Setting;
 use crate::timers::Timers;
 use crate::world::{Job, World};
-use pessimist_node::{EventId, LossReason, Node, NodeId, Operation, SimSpan, Sink, What};
+use pessimist_node::{EventId, LossReason, Node, NodeId, Operation, SimSpan, Sink, What, boot_choices};
 use rand::RngExt;
 use std::collections::VecDeque;
 
@@ -81,7 +81,13 @@ impl<N: Node> World<N> {
         let disk = std::mem::take(&mut process.disk.storage.platter);
         let id = self.emit(Some(node), cause, What::Boot { incarnation, disk: &disk }, sink);
         let config = self.config.clone();
+
+        let fixed = boot_choices(self.cluster(), node).filter(|_| incarnation == 0).map(<[u32]>::to_vec);
+        let usual = self.progress.answers.clone();
+        self.progress.answers = fixed.or_else(|| usual.clone());
         let state = self.in_context(node, |_, ctx| N::boot(ctx, &config, &disk));
+        self.progress.answers = usual;
+
         let process = &mut self.processes[node.index()];
         process.disk.storage.platter = disk;
         process.state = Some(state);

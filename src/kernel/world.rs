@@ -13,6 +13,7 @@ use crate::process::{Process, Waiting};
 use crate::queue::{Due, Queue};
 use crate::random::draw::{Draw, subject};
 use crate::rules::triggers::Firing;
+use crate::schedule::boots::with_boots_in_cluster;
 use crate::schedule::operations::Progress;
 use pessimist_node::{
     Cluster, Ctx, Effect, Event, EventId, Fact, LocalSpan, LocalTime, Locator, Node, NodeId, SimTime, Sink, What,
@@ -96,7 +97,7 @@ pub type OwnSync = Option<usize>;
 impl<N: Node> World<N> {
     /// Creates a world before its first event. Panics if the plan refers to nodes of another cluster.
     pub fn new(plan: impl Into<Arc<Plan>>, config: N::Config) -> Self {
-        Self::from_shared_plan(plan.into(), config)
+        Self::from_shared_plan(with_boots_in_cluster(plan.into()), config)
     }
 
     fn from_shared_plan(plan: Arc<Plan>, config: N::Config) -> Self {

@@ -72,7 +72,11 @@ struct Inner {
     words: Words,
     /// The nodes that are down until a fault starts them.
     late: Vec<NodeId>,
+    boot_choices: BootChoices,
 }
+
+/// The results of `choose` in the first boot of some nodes. The seed makes the choices of the other nodes.
+pub type BootChoices = Vec<(NodeId, Vec<u32>)>;
 
 /// Nodes that play one role, such as `replica` or `client`.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -247,6 +251,17 @@ pub fn with_late_nodes(cluster: &Cluster, late: Vec<NodeId>) -> Cluster {
 /// Returns whether a node is down until a fault starts it.
 pub fn starts_late(cluster: &Cluster, node: NodeId) -> bool {
     cluster.0.late.contains(&node)
+}
+
+/// Fixes the choices that some nodes make in their first boot.
+pub fn with_boot_choices(cluster: &Cluster, boot_choices: BootChoices) -> Cluster {
+    Cluster(Arc::new(Inner { boot_choices, ..Inner::clone(&cluster.0) }))
+}
+
+/// Returns the results of `choose` in a node's first boot, if they are fixed.
+pub fn boot_choices(cluster: &Cluster, node: NodeId) -> Option<&[u32]> {
+    let (_, choices) = cluster.0.boot_choices.iter().find(|(other, _)| *other == node)?;
+    Some(choices)
 }
 
 /// Returns the scenario's own words.

@@ -35,8 +35,9 @@ mod words;
 pub use ballots::{proposer_rank, with_ballot_rank};
 pub use catalog::{Catalog, ConfigCheck, Evidence, Others, Role, Vocabulary};
 pub use cluster::{
-    Cluster, ClusterError, Group, NodeId, chosen_server, cluster_of_hosts, first_contact, group_indexes, is_contact,
-    starts_late, with_chosen_servers, with_contacts, with_late_nodes, with_words, words_of,
+    BootChoices, Cluster, ClusterError, Group, NodeId, boot_choices, chosen_server, cluster_of_hosts, first_contact,
+    group_indexes, is_contact, starts_late, with_boot_choices, with_chosen_servers, with_contacts, with_late_nodes,
+    with_words, words_of,
 };
 pub use condition::{ConditionFunction, FunctionResult, GlobalState, MessageInFlight};
 pub use copy_on_write::CopyOnWrite;

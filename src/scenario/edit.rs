@@ -1,16 +1,17 @@
 //! Prints a scenario again: with another claim, with a fixed order of events, or after its variant was applied.
 
+use crate::resolve::boot_choices::set_boot_choices;
 use crate::resolve::explore::keeps_messages;
 use crate::resolve::schedule;
 use crate::syntax::{Kind, Node, parse};
 use crate::tree::{remove, set_kind};
 use crate::{Diagnostic, Scenario};
 use pessimist_condition::formula_of;
-use pessimist_kernel::{Order, Schedule};
+use pessimist_kernel::{Order, Schedule, split_boots};
 use pessimist_node::Cluster;
 
-/// Fields of a scenario that have no effect if the order of events is fixed. The seed remains, because nodes make
-/// random choices when they boot. Clocks remain too, because they keep their settings.
+/// Fields of a scenario that have no effect if the order of events is fixed. The seed remains, because it draws the
+/// durations of timers, and the choices in a calm end. Clocks remain too, because they keep their settings.
 const WITHOUT: &[&str] =
     &["faults", "network", "explore", "schedule", "expect", "ask", "until", "look", "prices", "intro", "lesson"];
 
@@ -64,9 +65,13 @@ pub(crate) fn parse_input(text: &str) -> Result<Node, Diagnostic> {
 }
 
 fn laid_down(tree: &Node, cluster: &Cluster, schedule: &Schedule, expect: &[String], notes: &[String]) -> String {
+    let (boot_choices, schedule) = split_boots(schedule, cluster);
+    let mut tree = tree.clone();
+    set_boot_choices(&mut tree, &boot_choices, cluster);
+
     let head = tree.pretty();
     let head = head.trim_end().strip_suffix(')').unwrap_or(&head).trim_end().trim_end_matches(',').to_owned();
-    let schedule = schedule::written(schedule, cluster, notes);
+    let schedule = schedule::written(&schedule, cluster, notes);
     let text = format!("{head},\n  schedule: {schedule},\n  expect: [{}],\n)\n", expect.join(", "));
     debug_assert!(parse(&text).is_ok(), "{text}");
     text

@@ -260,5 +260,8 @@ fn finished<T>(
 ) -> Result<(CheckedRun, T), CliError> {
     let again = || invocation.printer.seed_command("run", called, scenario.variant.as_deref(), seed, &[]);
     let (judged, measured) = run.map_err(|failure| CliError::from_failure(failure, &again()))?;
-    unfinished(scenario, judged.over, judged.end).map_or(Ok((judged, measured)), |why| Err(CliError::wrong(why)))
+    match unfinished(scenario, judged.over, judged.end) {
+        Some(why) => Err(CliError::wrong(format!("{why}\nthis happened with seed {seed}:  {}", again()))),
+        None => Ok((judged, measured)),
+    }
 }

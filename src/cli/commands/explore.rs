@@ -10,15 +10,17 @@ use crate::output::{message, print};
 use crate::prepared_run::PreparedRun;
 use crate::progress::{Progress, interrupted, interruptible};
 use clap::{Args, ValueEnum};
+use pessimist_check::{Claim, Invariant};
 use pessimist_explain::headed;
-use pessimist_explore::shrink::found_steps;
+use pessimist_explore::shrink::{found_boots, found_steps};
 use pessimist_explore::{
-    Ended, Found, Limits, Looked, Options, SearchStrategy, add_ignored_arrivals, failed_claim, is_undecided,
-    limits_of, marks_in, missing_field, search, search_omissions,
+    DetailedReport, Ended, Found, Limits, Looked, Options, SearchStrategy, add_ignored_arrivals, failed_claim,
+    is_undecided, limits_of, marks_in, missing_field, result_omissions, search_in_detail, search_omissions,
 };
 use pessimist_kernel::search::{Arrivals, Bounds, Flaw};
 use pessimist_report::search::SearchReport;
-use pessimist_scenario::{search_exclusion_note, searched_conditions};
+use pessimist_scenario::{RecordedRun, search_exclusion_note, searched_conditions};
+use pessimist_trace::hung;
 use std::path::PathBuf;
 
 #[derive(Args, Debug)]
@@ -137,16 +139,19 @@ pub fn explore(invocation: &Invocation, explore: &Explore, test: &TestOption) ->
         !interrupted()
     };
     let options = Options { limits, jobs, reduction: explore.reduction, symmetry: explore.symmetry };
-    let report =
-        interruptible(|| search(space.as_mut(), manner, marks_in(&scenario.exploration), &options, &mut ask));
+    let report = interruptible(|| {
+        search_in_detail(space.as_mut(), manner, marks_in(&scenario.exploration), &options, &mut ask)
+    });
     bar.clear();
     let invalid = "The search stopped, because its results would be invalid.";
     let describe = |flaw: Flaw| format!("{}: {}\n{invalid}", scenario.name, flaw.words(&scenario.plan.cluster));
-    let mut report = report.map_err(|flaw| CliError::Message(Exit::Broken, describe(flaw)))?;
+    let DetailedReport { mut report, cut_short } =
+        report.map_err(|flaw| CliError::Message(Exit::Broken, describe(flaw)))?;
     if let Some(mistake) = space.unknown_name().filter(|_| report.ended != Ended::Interrupted) {
         return Err(CliError::wrong(format!("{}: {mistake}", scenario.name)));
     }
     add_ignored_arrivals(&scenario, &*runner, &mut report);
+    omissions.extend(result_omissions(&scenario.exploration, space.as_ref(), cut_short));
 
     let excluded = search_exclusion_note(&scenario, runner.as_ref());
     let output = SearchReport {
@@ -158,6 +163,7 @@ pub fn explore(invocation: &Invocation, explore: &Explore, test: &TestOption) ->
         alike,
         excluded,
         omissions,
+        cut_short,
     };
     if let (Some(found), Some(path)) = (&report.found, &explore.out) {
         write_file(
@@ -235,8 +241,17 @@ fn story(
     let prepared = PreparedRun::from_text(invocation, &found_file(explore), &text)?;
     let mut opened = prepared.open_with_digest()?;
     // The file may not be written yet: see `next`.
-    let violation = prepared.first_violation(&opened, false);
-    Ok(output.story(found, &found_steps(&mut opened, &found.schedule), violation))
+    let mut violation = false_condition(output, &opened);
+    violation.extend(prepared.first_violation(&opened, false));
+    let boots = found_boots(opened.session.trace(), &found.schedule);
+    Ok(output.story(found, &boots, &found_steps(&mut opened, &found.schedule), violation))
+}
+
+/// Returns the run's verdict on the condition that the search has found false, if it has. It has the values, or the words of an assertion.
+fn false_condition(output: &SearchReport, opened: &RecordedRun) -> Vec<String> {
+    let Some(condition) = output.searched().broken_condition() else { return Vec::new() };
+    let claim = Claim::Always(Invariant { that: condition.to_owned(), after: None });
+    hung("BROKEN  ", &opened.judge.verdict(&claim, opened.session.end()).text)
 }
 
 /// Returns the file for the found scenario, also if it is not written.

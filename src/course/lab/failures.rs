@@ -6,7 +6,7 @@ use super::short_run::{
 };
 use super::{FailureKind, Finding, Lab, TestFailure, name, places};
 use pessimist_check::{Claim, Miss, Property, Ruling, miss};
-use pessimist_explore::shrink::{Goal, Shrunk, found_steps, goal_of, shrink};
+use pessimist_explore::shrink::{Goal, Shrunk, found_boots, found_steps, goal_of, shrink};
 use pessimist_explore::{Purpose, RunFailure, Searched, failed_claim};
 use pessimist_kernel::StopReason;
 use pessimist_node::{EventId, Fact, FactKind, Fault, ProgramFailure, SimSpan, SimTime};
@@ -222,6 +222,7 @@ impl Lab {
             return;
         };
         finding.story = found_steps(&mut opened, &found.schedule);
+        finding.details.extend(found_boots(opened.session.trace(), &found.schedule));
         let session = opened.session.as_mut();
         if searched.missed().is_some() {
             finding.details.extend(self.dead_end(session));

@@ -1,4 +1,4 @@
-//! Proofs by induction: conditions are true for ever if they are true at the start, and if no step from a state that they allow breaks them.
+//! Proofs by induction: conditions are true for ever if they are true at each start, and if no step from a state that they allow breaks them.
 //!
 //! # The states of a proof
 //!
@@ -15,7 +15,8 @@
 //!
 //! # Faults
 //!
-//! The field `explore` says which faults are steps. A budget above 0 counts as unlimited, because a proof is about runs of any length.
+//! The field `explore` says which faults are steps. A budget above 0 counts as unlimited, because a proof is about runs of any length. As in a
+//! run, a message that arrives while its receiver is down is lost, and the network neither loses nor duplicates a message to oneself.
 //!
 //! # Copies of a message
 //!
@@ -50,6 +51,9 @@ const FIRST_STATES: usize = 1000;
 
 /// Default maximum number of states to search before a counterexample is shown. Our choice: some seconds.
 pub const MOST_STATES: usize = 200_000;
+
+/// Maximum number of states in which all nodes have just booted. Each is checked. Our choice: under a second.
+const MOST_STARTS: u64 = 100_000;
 
 /// Maximum number of steps in the circuit, and of rounds that add parts. Our choice.
 const MOST_STEPS: usize = 200_000;
@@ -181,8 +185,16 @@ impl Prover {
         }
         let model = runner.model(bounds).ok_or_else(|| refuse("this runner cannot take single steps"))?;
         let model = model.map_err(|why| Refusal::Scenario(scenario.refused_search(why).mistake.message))?;
+        let starts = model.starts()?;
+        if starts > MOST_STARTS {
+            return Err(refuse(&format!(
+                "a proof tries each combination of the choices that nodes make in boot: expected at most {MOST_STARTS}, found more. \
+                 Use fewer nodes, or choose among fewer items"
+            )));
+        }
+
         let mut parts = Parts::new(model, scenario.plan.cluster.clone(), bounds.clone());
-        let reachable = Reachable::new(parts.start()?);
+        let reachable = Reachable::new((0..starts).map(|number| parts.start(number)));
         let (kinds, pools, tried) = (runner.messages(), Pools::default(), Vec::new());
         Ok(Prover { parts, reachable, kinds, most_states, most_trials: MOST_TRIALS, pools, tried })
     }
@@ -401,9 +413,9 @@ impl Prover {
             (None, Some((state, step))) => (state, self.panic(step), Some(step)),
             (None, None) => return None,
         };
-        let steps = self.reachable.steps_to(state);
+        let (start, steps) = self.reachable.run_to(state);
         Some(Refutation {
-            schedule: self.parts.schedule(&steps),
+            schedule: self.parts.schedule(start, &steps),
             steps: steps
                 .iter()
                 .chain(&panicking)

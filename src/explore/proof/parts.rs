@@ -82,12 +82,17 @@ impl Parts {
         self.bounds.network == Network::Duplicating
     }
 
-    pub fn start(&mut self) -> Result<State, Flaw> {
-        let (nodes, messages) = self.model.start()?;
+    /// Returns the state with this number in which all nodes have just booted.
+    pub fn start(&mut self, number: u64) -> State {
+        let (nodes, messages) = self.model.start(number);
         let nodes = nodes.into_iter().map(|local| self.state_number(local)).collect();
+
         let mut messages: Vec<u32> = messages.into_iter().map(|message| self.message_number(message)).collect();
         messages.shared_sort();
-        Ok(State { nodes, messages })
+        if self.keeps_messages() {
+            messages.dedup();
+        }
+        State { nodes, messages }
     }
 
     pub fn node_of(&self, state: u32) -> usize {
@@ -120,14 +125,17 @@ impl Parts {
         let (local, first) = (self.states[state as usize].0, self.steps.len());
         let in_model = message.map(|message| self.messages[message as usize].0);
         let is_single = message.is_some() && !self.keeps_messages();
+        let uses_network = message.is_some_and(|message| self.message(message).from != self.message(message).to);
         for step in self.model.steps(local, in_model)? {
             self.add(state, message, How::Plain, step.clone());
-            if is_single && self.bounds.duplicates != Some(0) {
+            if is_single && uses_network && self.bounds.duplicates != Some(0) {
                 self.add(state, message, How::Copied, step);
             }
         }
+
         // If messages stay, one that never arrives stands for a lost one.
-        if let Some(in_model) = in_model.filter(|_| is_single && self.bounds.drops != Some(0)) {
+        let can_be_lost = self.state(state).is_down || uses_network && self.bounds.drops != Some(0);
+        if let Some(in_model) = in_model.filter(|_| is_single && can_be_lost) {
             self.add(state, message, How::Lost, self.model.loss(local, in_model));
         }
         let known = &mut self.steps_at[state as usize];
@@ -154,9 +162,9 @@ impl Parts {
         after
     }
 
-    pub fn schedule(&mut self, steps: &[usize]) -> Schedule {
-        self.model
-            .schedule(&steps.iter().map(|step| (&self.steps[*step].local, self.steps[*step].how)).collect::<Vec<_>>())
+    pub fn schedule(&mut self, start: u64, steps: &[usize]) -> Schedule {
+        let steps: Vec<_> = steps.iter().map(|step| (&self.steps[*step].local, self.steps[*step].how)).collect();
+        self.model.schedule(start, &steps)
     }
 
     pub fn has_read_clocks(&self) -> bool {

@@ -8,8 +8,7 @@ use std::collections::HashSet;
 
 pub struct Reachable {
     pub states: Vec<State>,
-    /// For each state after the first, the state before it and the step from there.
-    came_from: Vec<(usize, usize)>,
+    origins: Vec<Origin>,
     known: HashSet<State>,
     /// The number of states whose steps were tried.
     expanded: usize,
@@ -18,11 +17,24 @@ pub struct Reachable {
     pub panic: Option<(usize, usize)>,
 }
 
+/// The way in which a state was first reached.
+#[derive(Clone, Copy)]
+enum Origin {
+    /// It is the start with this number.
+    Start(u64),
+    Step {
+        from: usize,
+        step: usize,
+    },
+}
+
 impl Reachable {
-    pub fn new(start: State) -> Self {
-        let (states, came_from, known, pools) = Default::default();
-        let mut reachable = Reachable { states, came_from, known, expanded: 0, pools, panic: None };
-        reachable.add(start, (0, 0));
+    pub fn new(starts: impl Iterator<Item = State>) -> Self {
+        let (states, origins, known, pools) = Default::default();
+        let mut reachable = Reachable { states, origins, known, expanded: 0, pools, panic: None };
+        for (start, number) in starts.zip(0..) {
+            reachable.add(start, Origin::Start(number));
+        }
         reachable
     }
 
@@ -46,7 +58,7 @@ impl Reachable {
             for number in steps {
                 match &parts.steps[number] {
                     step if step.panic().is_some() => drop(self.panic.get_or_insert((index, number))),
-                    step => self.add(parts.after(&state, step), (index, number)),
+                    step => self.add(parts.after(&state, step), Origin::Step { from: index, step: number }),
                 }
             }
             self.expanded += 1;
@@ -54,23 +66,27 @@ impl Reachable {
         Ok(())
     }
 
-    /// Returns the steps of a shortest run to a state.
-    pub fn steps_to(&self, mut state: usize) -> Vec<usize> {
+    /// Returns the start and the steps of a shortest run to a state.
+    pub fn run_to(&self, mut state: usize) -> (u64, Vec<usize>) {
         let mut steps = Vec::new();
-        while state != 0 {
-            steps.insert(0, self.came_from[state].1);
-            state = self.came_from[state].0;
+        loop {
+            match self.origins[state] {
+                Origin::Start(start) => return (start, steps),
+                Origin::Step { from, step } => {
+                    steps.insert(0, step);
+                    state = from;
+                }
+            }
         }
-        steps
     }
 
-    fn add(&mut self, state: State, came_from: (usize, usize)) {
+    fn add(&mut self, state: State, origin: Origin) {
         if !self.known.contains(&state) {
             self.pools.states.extend(state.nodes.iter().copied());
             self.pools.messages.extend(state.messages.iter().copied());
             self.known.insert(state.clone());
             self.states.push(state);
-            self.came_from.push(came_from);
+            self.origins.push(origin);
         }
     }
 }

@@ -7,7 +7,7 @@
 use super::visited::{NONE, StateId, Visited};
 use super::{Ask, Ended, Found, Looked, Marks, Options, Path, Report, Trouble, lowest, refuse_flaw};
 use crate::parallel::in_parallel;
-use pessimist_kernel::search::{Arrivals, Desk, Flaw, Print, Renumber, Space, Successors};
+use pessimist_kernel::search::{Arrivals, Desk, Flaw, Print, Renumber, Space, Successors, is_end};
 use std::sync::Mutex;
 
 /// The number of shards, the number of states in a unit, and the number of units after which new states are added.
@@ -110,11 +110,12 @@ struct Breadth<'a> {
 
 pub fn search(space: &mut dyn Space, marks: Marks, options: &Options, ask: &mut Ask<'_>) -> Result<Report, Flaw> {
     let (limits, pool) = (options.limits, options.pool());
-    let mut breadth = Breadth::new(space, marks, options);
-    if let Some(mark) = lowest(space.start().2 & marks.never) {
-        breadth.found(space, &[], mark);
+    let mut breadth = Breadth::new(marks, options);
+    breadth.add_starts(space, ask);
+    if breadth.report.ended != Ended::Complete {
         return Ok(breadth.end(space));
     }
+
     loop {
         let units = breadth.units();
         breadth.nearer = breadth.visited.iter().map(|visited| visited.len() as u32).collect();
@@ -126,7 +127,8 @@ pub fn search(space: &mut dyn Space, marks: Marks, options: &Options, ask: &mut 
             if let Some((from, print, mark)) = hit {
                 let mut prints = breadth.path_to(from);
                 prints.push(print);
-                breadth.found(space, &prints, mark);
+                let start = breadth.start_with(space, prints[0]);
+                breadth.found(space, start, &prints[1..], mark);
                 return Ok(breadth.end(space));
             }
             let looked_at = (round + 1) * ROUND * UNIT;
@@ -154,24 +156,63 @@ pub fn search(space: &mut dyn Space, marks: Marks, options: &Options, ask: &mut 
 }
 
 impl<'a> Breadth<'a> {
-    fn new(space: &dyn Space, marks: Marks, options: &'a Options) -> Self {
+    fn new(marks: Marks, options: &'a Options) -> Self {
         let empty = || (0..SHARDS).map(|_| Waiting::default()).collect::<Vec<_>>();
-        let mut breadth = Breadth {
+        Breadth {
             options,
             marks,
             nearer: vec![0; SHARDS],
             visited: (0..SHARDS).map(|_| Visited::new()).collect(),
             waiting: empty(),
             next: empty(),
-            report: Report::begin(0),
-        };
-        let (state, print, met) = space.start();
-        let print = if options.symmetry { space.canonical(&mut space.desk(), &state) } else { print };
-        let shard = shard_of(print);
-        let index = breadth.visited[shard].insert(print, NONE).expect("the first state is new");
-        breadth.waiting[shard].push(&state, id_of(shard, index), Arrivals::UNKNOWN);
-        breadth.report.met = met;
-        breadth
+            report: Report::begin(),
+        }
+    }
+
+    /// Visits all starts, unless one has a forbidden mark, or they reach a limit.
+    fn add_starts(&mut self, space: &mut dyn Space, ask: &mut Ask<'_>) {
+        let count = space.starts();
+        for first in (0..count).step_by(UNIT) {
+            let numbers = first..count.min(first + UNIT as u64);
+            let mut desk = space.desk();
+            let starts: Vec<_> = numbers.clone().map(|number| self.nth_start(space, &mut desk, number)).collect();
+            let renumber = space.settle(vec![desk]).remove(0);
+
+            for (number, (state, print, marks)) in numbers.clone().zip(starts) {
+                let shard = shard_of(print);
+                if let Some(index) = self.visited[shard].insert(print, NONE) {
+                    renumber.apply(self.waiting[shard].push(&state, id_of(shard, index), Arrivals::UNKNOWN));
+                    self.report.states += 1;
+                }
+
+                self.report.met |= marks;
+                if let Some(mark) = lowest(marks & self.marks.never) {
+                    return self.found(space, number, &[], mark);
+                }
+            }
+
+            let looked = Looked { states: self.report.states, depth: 0, waiting: self.report.states };
+            if numbers.end < count
+                && let Some(ended) = self.options.limits.reason_to_end(looked, self.bytes(), ask)
+            {
+                self.report.ended = ended;
+                return;
+            }
+        }
+    }
+
+    /// Returns a start, the fingerprint under which it is stored, and its marks.
+    fn nth_start(&self, space: &dyn Space, desk: &mut Desk, number: u64) -> (Vec<u32>, Print, u64) {
+        let (state, print, marks) = space.nth_start(desk, number);
+        let print = if self.options.symmetry { space.canonical(desk, &state) } else { print };
+        (state, print, marks)
+    }
+
+    /// Returns the number of the start that is stored under this fingerprint.
+    fn start_with(&self, space: &dyn Space, print: Print) -> u64 {
+        let mut desk = space.desk();
+        let is_it = |number: &u64| self.nth_start(space, &mut desk, *number).1 == print;
+        (0..space.starts()).find(is_it).expect("each path begins at a start")
     }
 
     fn waiting_bytes(&self) -> u64 {
@@ -212,13 +253,10 @@ impl<'a> Breadth<'a> {
         refuse_flaw(space, &space.desk())?;
         let (nearer, options) = (&self.nearer, self.options);
         let shards: Vec<_> = self.visited.iter_mut().zip(&mut self.next).map(Mutex::new).collect();
-        let twins = in_parallel(None, SHARDS, &|shard| {
+        in_parallel(None, SHARDS, &|shard| {
             let (visited, next) = &mut *shards[shard].lock().expect("only this job uses the shard");
             add_to_shard((shard, nearer[shard]), visited, next, &units, &renumbers, options)
         });
-        if twins.iter().flatten().any(|(one, other)| !have_same_successors(space, one, other)) {
-            return Err(Flaw::NotAlike);
-        }
         for unit in &units {
             self.report.transitions += unit.transitions;
             self.report.ends += unit.ends;
@@ -229,7 +267,7 @@ impl<'a> Breadth<'a> {
         Ok(units.iter().find_map(|unit| unit.hit))
     }
 
-    /// Returns the fingerprints on the path to a state, without that of the start.
+    /// Returns the fingerprints on the path to a state, beginning with that of its start.
     fn path_to(&self, mut id: StateId) -> Vec<Print> {
         let mut prints = Vec::new();
         while id != NONE {
@@ -237,15 +275,14 @@ impl<'a> Breadth<'a> {
             prints.push(visited.print(index));
             id = visited.note(index);
         }
-        prints.pop();
         prints.reverse();
         prints
     }
 
-    fn found(&mut self, space: &dyn Space, prints: &[Print], mark: u32) {
+    fn found(&mut self, space: &dyn Space, start: u64, prints: &[Print], mark: u32) {
         let mut desk = space.desk();
-        let path = retrace(space, &mut desk, prints, mark, self.options.symmetry);
-        let schedule = space.schedule(&path, &mut desk);
+        let path = retrace(space, &mut desk, start, prints, mark, self.options.symmetry);
+        let schedule = space.schedule_from(start, &path, &mut desk);
         self.report.depth = self.report.depth.max(path.len() as u32);
         self.report.met |= 1 << mark;
         self.report.ended = Ended::Found;
@@ -266,7 +303,7 @@ impl<'a> Breadth<'a> {
             let arrivals = if reduction { waiting.arrivals[index] } else { Arrivals::UNKNOWN };
             space.expand(&mut desk, waiting.state(index), arrivals, &mut next);
             unit.transitions += next.len() as u64;
-            unit.ends += u64::from(next.is_empty() && !next.is_held_back && !next.is_reduced);
+            unit.ends += u64::from(is_end(&next));
             for at in 0..next.len() {
                 let print = if symmetry { space.canonical(&mut desk, next.state(at)) } else { next.prints[at] };
                 unit.met |= next.marks[at];
@@ -298,15 +335,9 @@ impl<'a> Breadth<'a> {
     }
 }
 
-/// Two states with the same fingerprint, which should differ only in the names of their nodes.
-type Twins = (Vec<u32>, Vec<u32>);
-
-/// Number of twins per shard and round whose successors are compared. Our choice.
-const TWINS: usize = 2;
-
 /// Adds the states that units have found for one shard, in the order of the units. The first `nearer` states of the
 /// shard are nearer to the start. For each of the others, if a reduction is used, it records the ways in which the
-/// state was reached. If symmetry is used, returns some twins.
+/// state was reached.
 fn add_to_shard(
     (shard, nearer): (usize, u32),
     visited: &mut Visited,
@@ -314,8 +345,7 @@ fn add_to_shard(
     units: &[Unit],
     renumbers: &[Renumber],
     options: &Options,
-) -> Vec<Twins> {
-    let mut twins = Vec::new();
+) {
     for (unit, renumber) in units.iter().zip(renumbers) {
         let new = &unit.new[shard];
         let mut start = 0;
@@ -326,28 +356,19 @@ fn add_to_shard(
                 renumber.apply(next.push(state, id_of(shard, index), arrivals));
                 continue;
             }
-            if !options.reduction && !options.symmetry {
-                continue;
-            }
-            let known = visited.find(print).and_then(|index| index.checked_sub(nearer));
-            let Some(known) = known.map(|index| index as usize) else { continue };
-            if options.reduction {
-                next.arrivals[known] = next.arrivals[known].and(arrivals);
-            }
-            if options.symmetry && twins.len() < TWINS {
-                let mut state = state.to_vec();
-                renumber.apply(&mut state);
-                twins.push((next.state(known).to_vec(), state));
+            if options.reduction
+                && let Some(known) = visited.find(print).and_then(|index| index.checked_sub(nearer))
+            {
+                next.arrivals[known as usize] = next.arrivals[known as usize].and(arrivals);
             }
         }
     }
-    twins
 }
 
-/// Finds the path from the start through the states with these fingerprints. The list does not include the start. The
+/// Finds the path from a start through the states with these fingerprints. The list does not include the start. The
 /// last step must set `mark`.
-fn retrace(space: &dyn Space, desk: &mut Desk, prints: &[Print], mark: u32, symmetry: bool) -> Path {
-    let mut state = space.start().0;
+fn retrace(space: &dyn Space, desk: &mut Desk, start: u64, prints: &[Print], mark: u32, symmetry: bool) -> Path {
+    let (mut state, ..) = space.nth_start(desk, start);
     let mut next = Successors::default();
     let mut path = Path::new();
     for (index, print) in prints.iter().enumerate() {
@@ -364,17 +385,4 @@ fn retrace(space: &dyn Space, desk: &mut Desk, prints: &[Print], mark: u32, symm
         state = next.state(at).to_vec();
     }
     path
-}
-
-/// Returns whether the successors of two twins are the same except for names.
-fn have_same_successors(space: &dyn Space, one: &[u32], other: &[u32]) -> bool {
-    let mut desk = space.desk();
-    let [one, other] = [one, other].map(|state| {
-        let mut next = Successors::default();
-        space.expand(&mut desk, state, Arrivals::UNKNOWN, &mut next);
-        let mut prints: Vec<Print> = (0..next.len()).map(|at| space.canonical(&mut desk, next.state(at))).collect();
-        prints.sort();
-        prints
-    });
-    one == other
 }

@@ -18,19 +18,48 @@ pub fn search(
     options: &Options,
     ask: &mut Ask<'_>,
 ) -> Result<Report, Flaw> {
+    Ok(search_in_detail(space, strategy, marks, options, ask)?.report)
+}
+
+/// A search's report, and what the released [`Report`] has no field for.
+pub struct DetailedReport {
+    pub report: Report,
+    /// The marks of the goals of every run that some run had not reached when the budget of timeouts stopped it.
+    pub cut_short: u64,
+}
+
+/// Like [`search`], with further results.
+pub fn search_in_detail(
+    space: &mut dyn Space,
+    strategy: SearchStrategy,
+    marks: Marks,
+    options: &Options,
+    ask: &mut Ask<'_>,
+) -> Result<DetailedReport, Flaw> {
     refuse_flaw(space, &space.desk())?;
+    if marks.eventually != 0 {
+        space.take_every_arrival();
+    }
+
     let report = match strategy {
         SearchStrategy::Breadth => breadth::search(space, marks, options, ask)?,
-        SearchStrategy::Depth => depth::search(space, marks, options, ask)?,
+        SearchStrategy::Depth => return depth::search(space, marks, options, ask),
         SearchStrategy::Walk { walks, seed } => walk::search(space, marks, options, (walks, seed), ask)?,
     };
     let is_breadth = matches!(report.ended, Ended::Complete | Ended::Depth(_)) && strategy == SearchStrategy::Breadth;
     if report.found.is_some() || marks.eventually == 0 || !is_breadth {
-        return Ok(report);
+        return Ok(DetailedReport { report, cut_short: 0 });
     }
+
     // Liveness properties concern whole runs and cycles, which only a depth-first search finds.
-    let runs = depth::search(space, marks, options, ask)?;
-    Ok(Report { found: runs.found, ended: runs.ended, ..report })
+    let DetailedReport { report: runs, cut_short } = depth::search(space, marks, options, ask)?;
+    let met = report.met & !marks.eventually | runs.met & marks.eventually;
+    Ok(DetailedReport { report: Report { found: runs.found, ended: runs.ended, met, ..report }, cut_short })
+}
+
+/// Returns the first goal of every run that a state has not reached.
+fn missing_goal(space: &dyn Space, desk: &Desk, state: &[u32], marks: Marks) -> Option<u32> {
+    lowest(marks.eventually & !space.achieved(desk, state))
 }
 
 fn refuse_flaw(space: &dyn Space, desk: &Desk) -> Result<(), Flaw> {
@@ -136,10 +165,10 @@ pub struct Report {
     pub transitions: u64,
     /// The distance of the farthest visited state from the start.
     pub depth: u32,
-    /// The number of final states. States that have no successors only because of a budget do not count.
+    /// The number of final states, in which only faults can happen. States in which a timer waits for its budget do not count.
     pub ends: u64,
     pub ended: Ended,
-    /// The marks that were set in any state.
+    /// The marks that were set in any state. If no run ends, a goal of every run counts only if no run was stopped before it.
     pub met: u64,
     /// The failing run, if one was found.
     pub found: Option<Found>,
@@ -155,15 +184,15 @@ pub struct Report {
 }
 
 impl Report {
-    /// Returns the report before the search. `met` contains the marks of the first state.
-    fn begin(met: u64) -> Report {
+    /// Returns the report before the search.
+    fn begin() -> Report {
         Report {
-            states: 1,
+            states: 0,
             transitions: 0,
             depth: 0,
             ends: 0,
             ended: Ended::Complete,
-            met,
+            met: 0,
             found: None,
             bytes: 0,
             waiting_bytes: 0,

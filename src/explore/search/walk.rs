@@ -1,9 +1,11 @@
-//! Random walks: each goes from the start to an end, to the depth limit, or to a forbidden mark.
+//! Random walks: each goes from a start to an end, to the depth limit, or to a forbidden mark.
 
 use super::visited::Visited;
-use super::{Ask, Ended, Found, Limits, Looked, Marks, Options, Path, Report, Trouble, lowest, refuse_flaw};
+use super::{
+    Ask, Ended, Found, Limits, Looked, Marks, Options, Path, Report, Trouble, lowest, missing_goal, refuse_flaw,
+};
 use crate::parallel::in_parallel;
-use pessimist_kernel::search::{Arrivals, Desk, Flaw, Print, Space, Successors};
+use pessimist_kernel::search::{Arrivals, Desk, Flaw, Print, Space, Successors, is_end};
 use rand::RngExt;
 use rand_chacha::ChaCha8Rng;
 use rand_chacha::rand_core::SeedableRng;
@@ -33,8 +35,7 @@ pub fn search(
 ) -> Result<Report, Flaw> {
     let (limits, pool) = (options.limits, options.pool());
     let mut visited = Visited::new();
-    let mut report = Report { ended: Ended::Walked(walks), ..Report::begin(space.start().2) };
-    visited.insert(space.start().1, 0);
+    let mut report = Report { ended: Ended::Walked(walks), ..Report::begin() };
     let starts: Vec<u64> = (0..walks).step_by(UNIT as usize).collect();
     for round in starts.chunks(ROUND as usize) {
         let shared = &*space;
@@ -75,34 +76,41 @@ pub fn search(
 
 fn walk_once(space: &dyn Space, desk: &mut Desk, marks: Marks, limits: Limits, seed: u64) -> Walked {
     let mut chance = ChaCha8Rng::seed_from_u64(seed);
-    let mut walked = Walked { prints: Vec::new(), transitions: 0, depth: 0, ends: 0, met: 0, found: None };
-    let (mut state, ..) = space.start();
+    let start = if space.starts() == 1 { 0 } else { chance.random_range(0..space.starts()) };
+    let (mut state, print, mut last_marks) = space.nth_start(desk, start);
+    let mut walked = Walked { prints: vec![print], transitions: 0, depth: 0, ends: 0, met: last_marks, found: None };
     let (mut next, mut path) = (Successors::default(), Path::new());
-    while walked.depth < limits.depth.unwrap_or(STEPS) {
+
+    let (mark, trouble) = loop {
+        if let Some(mark) = lowest(last_marks & marks.never) {
+            break (mark, Trouble::Broken);
+        }
+        if walked.depth >= limits.depth.unwrap_or(STEPS) {
+            return walked;
+        }
+
         next.clear();
         space.expand(desk, &state, Arrivals::UNKNOWN, &mut next);
         walked.transitions += next.len() as u64;
-        if next.is_empty() {
-            walked.ends += u64::from(!next.is_held_back);
-            if !next.is_held_back
-                && let Some(mark) = lowest(marks.eventually & !space.achieved(desk, &state))
-            {
-                let schedule = space.schedule(&path, desk);
-                walked.found = Some(Found { mark, trouble: Trouble::Missed, schedule });
+        if is_end(&next) {
+            walked.ends += 1;
+            if let Some(mark) = missing_goal(space, desk, &state, marks) {
+                break (mark, Trouble::Missed);
             }
+        }
+        if next.is_empty() {
             return walked;
         }
+
         let at = chance.random_range(0..next.len());
+        last_marks = next.marks[at];
         walked.depth += 1;
-        walked.met |= next.marks[at];
+        walked.met |= last_marks;
         walked.prints.push(next.prints[at]);
         path.push((state, next.actions[at]));
         state = next.state(at).to_vec();
-        if let Some(mark) = lowest(next.marks[at] & marks.never) {
-            let schedule = space.schedule(&path, desk);
-            walked.found = Some(Found { mark, trouble: Trouble::Broken, schedule });
-            return walked;
-        }
-    }
-    walked
+    };
+
+    let schedule = space.schedule_from(start, &path, desk);
+    Walked { found: Some(Found { mark, trouble, schedule }), ..walked }
 }

@@ -33,7 +33,7 @@ pub(crate) use failure::counted_events;
 pub use keep::Keep;
 pub use reduce::{Stand, Tries};
 pub use scenario::shrink_unfinished;
-pub use script::found_steps;
+pub use script::{found_boots, found_steps};
 
 use crate::{Purpose, RunFailure, first_violation};
 use control::Control;

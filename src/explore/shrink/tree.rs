@@ -8,7 +8,8 @@ use pessimist_scenario::syntax::{Body, Field, Kind, Node};
 use pessimist_scenario::{Scenario, operation_written};
 
 /// The fields of a scenario that have an effect when a script determines the events.
-pub const KEPT: &[&str] = &["title", "protocol", "cluster", "clocks", "disk", "disks", "sync_holds", "seed"];
+pub const KEPT: &[&str] =
+    &["title", "protocol", "cluster", "clocks", "disk", "disks", "sync_holds", "boot_choices", "seed"];
 
 /// The path to a part of a tree: names of fields, keys of maps, indices in lists.
 pub type Path = Vec<String>;

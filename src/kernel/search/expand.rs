@@ -7,11 +7,12 @@
 use super::bounds::{Bounds, Network, Spent, TallyChange};
 use super::flaw::Flaw;
 use super::machine::{CountsNotes, Happening, Rules};
-use super::space::{Action, Arrivals, How, Print, Successors};
+use super::space::{Action, Arrivals, How, Print, Successors, is_fault};
+use super::starts::Boot;
 use super::symmetry::Renaming;
 use super::tables::{self, Branch, Code, Id, Kind, Line, Sent, Sight, Span, Tables};
 use crate::{CLIENTS, Command, Plan};
-use pessimist_node::{Fact, Kinds, Node, NodeId, Observation, OperationId, Watcher, catch_failure};
+use pessimist_node::{BootChoices, Fact, Kinds, Node, NodeId, Observation, OperationId, Watcher, catch_failure};
 use std::sync::Arc;
 
 /// All states of a world of one type of node, watched by `W`.
@@ -25,10 +26,18 @@ pub struct Machines<N: Node, W: Watcher> {
     pub(super) tables: Tables<N, W>,
     /// All exchanges of interchangeable nodes. Empty if the search does not use symmetry.
     pub(super) renamings: Vec<Renaming>,
-    pub(super) first: Vec<u32>,
-    pub(super) marks: u64,
-    /// The first watcher, if the protocol's notes include printed output.
-    pub(super) notes: Option<W>,
+    /// For each node, the different outcomes of its first boot.
+    pub(super) boots: Vec<Vec<Boot>>,
+    /// The choices that these nodes must make in their first boot. Usually it is empty, and all choices are tried.
+    pub(super) only_choices: BootChoices,
+    /// The start with the number 0, its fingerprint and its marks.
+    pub(super) first: (Vec<u32>, Print, u64),
+    /// The watcher before it has seen anything.
+    pub(super) watcher: W,
+    /// Whether the protocol's notes include printed output.
+    pub(super) prints_notes: bool,
+    /// Whether an arrival without an effect is a step. The comment of the [parent module](super) says when it need not be.
+    pub(super) takes_every_arrival: bool,
 }
 
 impl<N: Node, W: Watcher> Machines<N, W> {
@@ -38,7 +47,7 @@ impl<N: Node, W: Watcher> Machines<N, W> {
 
     pub(super) fn rules(&self, node: NodeId) -> Rules<'_, N> {
         let Bounds { tick, syncs_at_once, .. } = self.bounds;
-        let notes = self.notes.as_ref().map(|watcher| watcher as &dyn CountsNotes);
+        let notes = self.prints_notes.then_some(&self.watcher as &dyn CountsNotes);
         Rules { plan: &self.plan, config: &self.config, node, tick, syncs_at_once, notes }
     }
 
@@ -133,30 +142,39 @@ impl<N: Node, W: Watcher> Expander<'_, N, W> {
     /// Adds the successors for one message: it arrives, it arrives and a copy stays on its way, or it is lost.
     fn deliver(&mut self, state: &[Id], base: Print, index: usize) {
         let message = if self.is_ordered() { self.desk.line(state[index]).messages[0] } else { state[index] };
-        let to = self.desk.message(message).to;
+        let Sent { from, to, .. } = *self.desk.message(message);
         let code = Code::new(Kind::Deliver, message);
-        let gone = Some(index);
-        let is_down = self.is_down(state, to);
-        if is_down && self.is_ordered() {
-            // The receiver is down, so the message is lost, and the next one on the link can follow.
-            self.lose(state, base, to, code, Aside { how: How::Plain, spent: None, gone });
-        } else if !is_down {
-            let stays = self.space.bounds.network == Network::Duplicating;
-            self.act(state, base, to.index(), code, Aside { gone: gone.filter(|_| !stays), ..NOTHING });
-            if self.space.bounds.duplicates != Some(0) && !stays {
+        let Bounds { network, duplicates, drops, .. } = self.space.bounds;
+        let stays = network == Network::Duplicating;
+        let arrival = Aside { gone: (!stays).then_some(index), ..NOTHING };
+        let uses_network = from != to;
+
+        if self.is_down(state, to) {
+            if self.is_step_without_effect(arrival) {
+                self.lose(state, base, to, code, arrival);
+            }
+        } else {
+            self.act(state, base, to.index(), code, arrival);
+            if uses_network && duplicates != Some(0) && !stays {
                 let spent = Some(TallyChange::Spent(Spent::Duplicate));
                 self.act(state, base, to.index(), code, Aside { how: How::Copied, spent, gone: None });
             }
         }
-        if self.space.bounds.drops != Some(0) {
+
+        if uses_network && drops != Some(0) {
             let spent = Some(TallyChange::Spent(Spent::Drop));
-            self.lose(state, base, to, code, Aside { how: How::Lost, spent, gone });
+            self.lose(state, base, to, code, Aside { how: How::Lost, spent, gone: Some(index) });
         }
+    }
+
+    /// Returns whether an action is a step even if it has no effect on its node, because it takes a message away.
+    fn is_step_without_effect(&self, aside: Aside) -> bool {
+        aside.gone.is_some() && self.space.takes_every_arrival
     }
 
     fn lose(&mut self, state: &[Id], base: Print, to: NodeId, code: Code, aside: Aside) {
         if self.arrivals.leave_out(to.index(), false, Some(self.desk.message(code.which()).from.index())) {
-            self.next.is_reduced = true;
+            self.next.is_reduced |= !is_fault(code, aside.how);
             return;
         }
         let Some(tally) = self.spend(state[TALLY], aside.spent) else { return };
@@ -220,11 +238,11 @@ impl<N: Node, W: Watcher> Expander<'_, N, W> {
             let Branch { machine: after, sends, seen, .. } = self.desk.branches(outcomes)[branch];
             let count = sends.length();
             let changes_nothing = after == machine && count == 0 && seen.is_none() && !is_counted;
-            if changes_nothing && !(self.is_ordered() && aside.gone.is_some()) {
+            if changes_nothing && !self.is_step_without_effect(aside) {
                 continue;
             }
             if may_omit && self.arrivals.leave_out(node, seen.is_some(), sender) {
-                self.next.is_reduced = true;
+                self.next.is_reduced |= !is_fault(code, aside.how);
                 continue;
             }
             let Some(mut tally) = self.spend(state[TALLY], aside.spent) else { return };
@@ -328,11 +346,22 @@ impl<N: Node, W: Watcher> Expander<'_, N, W> {
     /// Returns the position of the outcomes of an event at a machine.
     #[inline]
     pub fn outcomes(&mut self, machine: Id, code: Code) -> Span {
-        self.desk.find_branches(machine, code).unwrap_or_else(|| self.work_out(machine, code))
+        self.desk.find_branches(machine, code).unwrap_or_else(|| self.work_out_with_renamings(machine, code))
+    }
+
+    fn work_out_with_renamings(&mut self, machine: Id, code: Code) -> Span {
+        let outcomes = self.work_out(machine, code);
+
+        // A handler can panic in a renamed step that no run has. Then the cause is the lack of symmetry.
+        let flaws = self.desk.own.common.flaws.len();
+        if !self.is_symmetric(machine, code, outcomes) {
+            self.desk.own.common.flaws.insert(flaws, Flaw::NotAlike);
+        }
+        outcomes
     }
 
     /// Calculates the outcomes of an event at a machine. Does it twice, to check that the handler is deterministic.
-    fn work_out(&mut self, id: Id, code: Code) -> Span {
+    pub(super) fn work_out(&mut self, id: Id, code: Code) -> Span {
         let kept = self.desk.machine(id).clone();
         let (node, machine) = (kept.node, kept.machine);
         let happening = self.happening(code);
@@ -340,12 +369,16 @@ impl<N: Node, W: Watcher> Expander<'_, N, W> {
         let twice = catch_failure(|| [(); 2].map(|()| machine.outcomes(&rules, &happening)));
         let what = self.tell(&happening);
         let outcomes = match twice {
-            Ok([once, again]) => {
+            Ok([Some(once), Some(again)]) => {
                 if once != again {
                     let difference = tables::difference(&once, &again);
                     self.desk.own.common.flaws.push(Flaw::NotDeterministic { node, what, difference });
                 }
                 once
+            }
+            Ok(_) => {
+                self.desk.own.common.flaws.push(Flaw::too_many_choices(node, what));
+                Vec::new()
             }
             Err(panic) => {
                 self.desk.own.common.flaws.push(Flaw::panicked(node, what, panic.as_ref()));

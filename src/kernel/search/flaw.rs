@@ -25,8 +25,7 @@ pub enum Flaw {
         /// The first difference between the two states.
         difference: String,
     },
-    /// Nodes were treated as interchangeable and are not: two states that differ only by an exchange of these nodes have different
-    /// successors.
+    /// Nodes were treated as interchangeable and are not: a step has other outcomes after an exchange of these nodes.
     NotAlike,
     Panicked {
         node: NodeId,
@@ -35,11 +34,22 @@ pub enum Flaw {
     },
 }
 
+/// Maximum number of combinations of choices in one call of a handler. An [`Action`](super::Action) has 16 bits for their number.
+pub(super) const MOST_CHOICES: usize = 60_000;
+
+/// The `difference` of a [`Flaw::NotDeterministic`] that stands for too many choices. The released enum cannot get a variant for that.
+const TOO_MANY_CHOICES: &str = "too many choices";
+
 impl Flaw {
     /// Describes the error to people, and what to do about it, in several lines.
     pub fn words(&self, cluster: &Cluster) -> String {
         let name = |node: &NodeId| cluster.name(*node).to_owned();
         match self {
+            Flaw::NotDeterministic { node, what, difference } if difference == TOO_MANY_CHOICES => format!(
+                "{} has too many choices at {what}: expected at most {MOST_CHOICES} combinations, found more\n\
+                 a search tries each result of choose, so choose among fewer items",
+                name(node)
+            ),
             Flaw::NotDeterministic { node, what, difference } => format!(
                 "{} is not deterministic: {what}, in the same state, had two different outcomes\n\
                  they differ in  {difference}\n\
@@ -59,8 +69,8 @@ impl Flaw {
                 name(node)
             ),
             Flaw::NotAlike => {
-                "expected nodes to be interchangeable, but the protocol treats them differently, perhaps by \
-                 their order\nrun the search without --symmetry"
+                "expected nodes to be interchangeable, but the protocol treats them differently: it may compare their \
+                 names, or keep them in a sorted list\nrun the search without --symmetry"
                     .to_owned()
             }
             Flaw::Panicked { node, what, text } => match ProgramFailure::from_text(text) {
@@ -74,5 +84,16 @@ impl Flaw {
 impl Flaw {
     pub(super) fn panicked(node: NodeId, what: String, panic: &(dyn Any + Send)) -> Flaw {
         Flaw::Panicked { node, what, text: failure_text(panic) }
+    }
+
+    pub(super) fn too_many_choices(node: NodeId, what: String) -> Flaw {
+        Flaw::NotDeterministic { node, what, difference: TOO_MANY_CHOICES.to_owned() }
+    }
+
+    /// Gives the event in which the flaw showed another name.
+    pub(super) fn rename_event(&mut self, name: &str) {
+        if let Flaw::NotDeterministic { what, .. } | Flaw::Panicked { what, .. } = self {
+            name.clone_into(what);
+        }
     }
 }

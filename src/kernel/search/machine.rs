@@ -3,9 +3,9 @@
 //! The rules are the same as in [`World`](crate::World), but without time. A test takes random walks through both and compares the
 //! results.
 
+use super::flaw::MOST_CHOICES;
 use crate::Plan;
-use crate::disk::{Storage, Sync};
-use crate::process::Process;
+use crate::disk::Storage;
 use pessimist_node::{
     ClockReading, Ctx, DiskMode, Effect, Fact, LocalSpan, Node, NodeId, Observation, Operation, Watcher, in_run,
 };
@@ -89,20 +89,10 @@ impl<N: Node> Rules<'_, N> {
 }
 
 impl<N: Node> Machine<N> {
-    /// Converts a process of a run with a schedule. `ticks` is the number of ticks of its clock so far.
-    pub fn from_process(process: &Process<N>, ticks: u32) -> Self {
-        let Storage { platter, cache, syncs } = &process.disk.storage;
-        let sync = |sync: &Sync<_, (Effect<N>, _)>| Sync {
-            id: (),
-            covers: sync.covers,
-            held: sync.held.iter().map(|(effect, _)| effect.clone()).collect(),
-        };
-        Machine {
-            state: process.state.clone(),
-            disk: Storage { platter: platter.clone(), cache: cache.clone(), syncs: syncs.iter().map(sync).collect() },
-            timers: process.timers.values().cloned().collect(),
-            ticks,
-        }
+    /// Returns the machine of a node that has never run.
+    pub fn blank(platter: N::Disk) -> Self {
+        let disk = Storage { platter, cache: Vec::new(), syncs: Vec::new() };
+        Machine { state: None, disk, timers: Vec::new(), ticks: 0 }
     }
 
     /// Returns the number of syncs in progress that can end.
@@ -116,7 +106,8 @@ impl<N: Node> Machine<N> {
     }
 
     /// Returns all possible outcomes of an event: one for each combination of results of the handler's calls of `choose`.
-    pub fn outcomes(&self, rules: &Rules<'_, N>, happening: &Happening<'_, N>) -> Vec<Outcome<N>> {
+    /// Returns `None` if there are more than [`MOST_CHOICES`].
+    pub fn outcomes(&self, rules: &Rules<'_, N>, happening: &Happening<'_, N>) -> Option<Vec<Outcome<N>>> {
         let mut outcomes = Vec::new();
         let mut answers: Vec<u32> = Vec::new();
         loop {
@@ -129,9 +120,13 @@ impl<N: Node> Machine<N> {
             answers.resize(bounds.len(), 0);
             outcome.answers = answers.clone();
             outcomes.push(outcome);
+            if outcomes.len() > MOST_CHOICES || bounds.iter().any(|bound| *bound as usize > MOST_CHOICES) {
+                return None;
+            }
+
             // Go to the next combination, like a counter whose last digit changes first.
             loop {
-                let Some(last) = answers.pop() else { return outcomes };
+                let Some(last) = answers.pop() else { return Some(outcomes) };
                 if last + 1 < bounds[answers.len()] {
                     answers.push(last + 1);
                     break;

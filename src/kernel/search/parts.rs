@@ -69,14 +69,20 @@ impl<N: Node> Parts<N> {
         })
     }
 
-    /// Returns the nodes and the messages when all nodes have just booted.
-    pub fn start(&self) -> Result<(Vec<Local>, Vec<u32>), Flaw> {
-        if let Some(flaw) = self.space.tables.common.flaws.first() {
-            return Err(flaw.clone());
+    /// Returns the number of states in which all nodes have just booted.
+    pub fn starts(&self) -> Result<u64, Flaw> {
+        match self.space.tables.common.flaws.first() {
+            Some(flaw) => Err(flaw.clone()),
+            None => Ok(self.space.count_starts()),
         }
-        let (machines, messages) = self.space.first[MACHINES..].split_at(self.space.nodes());
-        let local = |(node, machine): (NodeId, &Id)| Local { node, machine: *machine, asked: 0, waits: false };
-        Ok((self.space.plan.cluster.ids().zip(machines).map(local).collect(), messages.to_vec()))
+    }
+
+    /// Returns the nodes and the messages of the start with this number.
+    pub fn start(&self, number: u64) -> (Vec<Local>, Vec<u32>) {
+        let boots = self.space.boots_in(number);
+        let nodes = boots.iter().map(|&(node, boot)| Local { node, machine: boot.machine, asked: 0, waits: false });
+        let messages = boots.iter().flat_map(|(_, boot)| &boot.sends).copied();
+        (nodes.collect(), messages.collect())
     }
 
     /// Returns the outcomes of a message's arrival; without a message, those of all other events.
@@ -157,8 +163,8 @@ impl<N: Node> Parts<N> {
         (sent.from, sent.to, sent.msg)
     }
 
-    /// Converts steps from the start to a schedule.
-    pub fn schedule(&mut self, steps: &[(&LocalStep, How)]) -> Schedule {
+    /// Converts steps from the start with this number to a schedule.
+    pub fn schedule(&mut self, start: u64, steps: &[(&LocalStep, How)]) -> Schedule {
         let in_state = |(step, how): &(&LocalStep, How)| {
             let action =
                 Action { code: step.code, how: *how, node: step.before.node.index() as u16, branch: step.branch };
@@ -167,7 +173,7 @@ impl<N: Node> Parts<N> {
         };
         let path: Vec<_> = steps.iter().map(in_state).collect();
         let way = self.space.way(&path, &mut self.own);
-        self.space.run(&way, &mut self.own).0
+        self.space.run(start, &way, &mut self.own).0
     }
 
     pub fn config(&self) -> &N::Config {
@@ -176,7 +182,7 @@ impl<N: Node> Parts<N> {
 
     /// Returns whether a handler has read a clock. Clocks stand still here.
     pub fn has_read_clocks(&self) -> bool {
-        self.own.common.asked_time > 0
+        self.space.tables.common.asked_time + self.own.common.asked_time > 0
     }
 }
 

@@ -1,14 +1,14 @@
-//! The start of a search, and the conversion of a path in its space to a run.
+//! The creation of a search space, and the conversion of a path in it to a run.
 
-use super::bounds::{Bounds, Network, NoSpace, Tally};
+use super::bounds::{Bounds, Network, NoSpace};
 use super::expand::{Expander, MACHINES, Machines, WATCHER};
 use super::flaw::Flaw;
-use super::machine::Machine;
 use super::space::{Action, Arrivals, Desk, How, Print, Renumber, Space, Successors};
 use super::symmetry;
 use super::tables::{self, Kind, Tables};
+use crate::schedule::boots::boot_steps;
 use crate::{Choice, MessageSelector, Plan, Schedule, ScheduleStep, TimerSelector, World};
-use pessimist_node::{Event, Kinds, Node, NodeId, Observation, Sink, SortedMap, Watcher, What, catch_failure};
+use pessimist_node::{Kinds, Node, NodeId, Sink, SortedMap, Watcher};
 use std::sync::Arc;
 
 impl<N: Node, W: Watcher> Machines<N, W> {
@@ -22,90 +22,32 @@ impl<N: Node, W: Watcher> Machines<N, W> {
         let schedule = Some(bounds.schedule());
         let mut space = Machines {
             plan: Arc::new(Plan { schedule, ..plan.clone() }),
-            notes: N::prints_notes(&config).then(|| watcher.clone()),
+            prints_notes: N::prints_notes(&config),
+            // On an ordered link, an arrival lets the next message follow.
+            takes_every_arrival: bounds.network == Network::Ordered,
+            watcher,
             config,
             bounds,
             commands,
             clients: clients.into_iter().collect(),
             tables: Tables::default(),
             renamings: Vec::new(),
-            first: Vec::new(),
-            marks: 0,
+            boots: Vec::new(),
+            only_choices: Vec::new(),
+            first: (Vec::new(), 0, 0),
         };
         if space.bounds.symmetry {
             let settings = serde_json::to_string(&space.config).unwrap_or_default();
             let is_asked = |node| space.clients.iter().any(|(client, _)| *client == node);
             space.renamings = symmetry::renamings(plan, &settings, &is_asked);
         }
-        space.begin(watcher);
+        space.find_boots();
         Ok(space)
     }
 
     /// Combines a thread's own tables with the shared ones.
     pub(super) fn desk_with<'a>(&'a self, own: &'a mut Tables<N, W>) -> tables::Desk<'a, N, W> {
         tables::Desk { shared: &self.tables, own, renamings: &self.renamings }
-    }
-
-    /// Returns a world in which all nodes have just booted, and reports its events to `sink`.
-    fn booted(&self, mut sink: &mut dyn Sink<N>) -> World<N> {
-        let mut world = World::<N>::new(self.plan.clone(), self.config.clone());
-        while world.over().is_none() {
-            world.step(&mut sink);
-        }
-        world
-    }
-
-    fn first_machine(&self, booted: &World<N>, node: NodeId) -> Machine<N> {
-        let rules = self.rules(node);
-        let mut machine = Machine::from_process(&booted.processes[node.index()], 0);
-        for sync in &mut machine.disk.syncs {
-            sync.held.retain(|effect| !rules.ignores(effect));
-        }
-        machine
-    }
-
-    fn begin(&mut self, mut watcher: W) {
-        let mut catch = Catch::default();
-        let twice = catch_failure(|| (self.booted(&mut catch), self.booted(&mut ())));
-        let (world, again) = match twice {
-            Ok(twice) => twice,
-            Err(panic) => {
-                let node = catch.0.last().expect("a node has booted").0;
-                self.tables.common.flaws.push(Flaw::panicked(node, "its start".to_owned(), panic.as_ref()));
-                return;
-            }
-        };
-        self.marks = catch.0.iter().fold(0, |marks, (node, seen)| marks | watcher.see(*node, seen));
-        self.marks = self.plan.cluster.ids().fold(self.marks, |marks, node| marks | watcher.settle(node));
-        let Bounds { drops, duplicates, crashes, timeouts, ticks, .. } = self.bounds;
-        let tally = Tally {
-            left: [drops, duplicates, crashes, timeouts, ticks],
-            clients: self.clients.iter().map(|_| (0, false)).collect(),
-        };
-        let mut own = Tables::default();
-        let mut next = Successors::default();
-        let desk = self.desk_with(&mut own);
-        let mut expander = Expander { space: self, desk, arrivals: Arrivals::UNKNOWN, next: &mut next };
-        let mut first = vec![expander.desk.keep_tally(tally), expander.desk.keep_watcher(watcher)];
-        for node in self.plan.cluster.ids() {
-            let [once, twice] = [&world, &again].map(|world| self.first_machine(world, node));
-            if once != twice {
-                let difference = tables::difference(&once, &twice);
-                let what = "its start".to_owned();
-                expander.desk.own.common.flaws.push(Flaw::NotDeterministic { node, what, difference });
-            }
-            first.push(expander.keep(node, &once));
-        }
-        expander.next.words = first;
-        for envelope in &world.held {
-            let message = tables::Sent { from: envelope.from, to: envelope.to, msg: envelope.msg.clone() };
-            let message = expander.desk.keep_message(message);
-            expander.fly(0, 0, message);
-        }
-        let mut first = std::mem::take(&mut next.words);
-        let numbers = self.tables.take_in(own);
-        numbers.apply(&mut first, self.nodes(), self.bounds.network == Network::Ordered);
-        self.first = first;
     }
 
     /// Converts an action to the step of a schedule, in the world in which it happens next.
@@ -163,10 +105,18 @@ impl<N: Node, W: Watcher> Machines<N, W> {
         path.iter().map(with_answers).collect()
     }
 
-    /// Executes these actions as a run. Returns its schedule, and the world at its end.
-    pub(super) fn run(&self, actions: &[(Action, Vec<u32>)], own: &mut Tables<N, W>) -> (Schedule, World<N>) {
-        let mut world = self.booted(&mut ());
-        let mut schedule = self.bounds.schedule();
+    /// Executes these actions as a run, from the start with this number. Returns its schedule, and the world at its end.
+    pub(super) fn run(
+        &self,
+        start: u64,
+        actions: &[(Action, Vec<u32>)],
+        own: &mut Tables<N, W>,
+    ) -> (Schedule, World<N>) {
+        let mut schedule = Schedule { steps: boot_steps(self.choices_in(start)), ..self.bounds.schedule() };
+        let plan = Plan { schedule: Some(schedule.clone()), ..Plan::clone(&self.plan) };
+        let mut world = World::<N>::new(plan, self.config.clone());
+        while world.step(&mut (&mut () as &mut dyn Sink<N>)).is_none() {}
+
         for (action, answers) in actions {
             let choice = self.choice(&world, own, *action);
             let step = ScheduleStep { choice, answers: answers.clone() };
@@ -180,11 +130,27 @@ impl<N: Node, W: Watcher> Machines<N, W> {
 
 impl<N: Node, W: Watcher> Space for Machines<N, W> {
     fn start(&self) -> (Vec<u32>, Print, u64) {
-        let (mut own, mut next) = (Tables::default(), Successors::default());
-        let desk = self.desk_with(&mut own);
-        let print =
-            Expander { space: self, desk, arrivals: Arrivals::UNKNOWN, next: &mut next }.print(&self.first, None);
-        (self.first.clone(), print, self.marks)
+        self.first.clone()
+    }
+
+    fn starts(&self) -> u64 {
+        self.count_starts()
+    }
+
+    fn nth_start(&self, desk: &mut Desk, number: u64) -> (Vec<u32>, Print, u64) {
+        let desk = self.desk_with(desk.downcast_mut().expect("a desk of this space"));
+        Expander { space: self, desk, arrivals: Arrivals::UNKNOWN, next: &mut Successors::default() }.start(number)
+    }
+
+    fn start_as_the_run_does(&mut self) {
+        if self.count_starts() > 1 {
+            self.only_choices = self.choices_of_run();
+            self.find_boots();
+        }
+    }
+
+    fn take_every_arrival(&mut self) {
+        self.takes_every_arrival = true;
     }
 
     fn desk(&self) -> Desk {
@@ -219,8 +185,12 @@ impl<N: Node, W: Watcher> Space for Machines<N, W> {
     }
 
     fn schedule(&self, path: &[(Vec<u32>, Action)], desk: &mut Desk) -> Schedule {
+        self.schedule_from(0, path, desk)
+    }
+
+    fn schedule_from(&self, start: u64, path: &[(Vec<u32>, Action)], desk: &mut Desk) -> Schedule {
         let own: &mut Tables<N, W> = desk.downcast_mut().expect("a desk of this space");
-        self.run(&self.way(path, own), own).0
+        self.run(start, &self.way(path, own), own).0
     }
 
     fn achieved(&self, desk: &Desk, state: &[u32]) -> u64 {
@@ -239,20 +209,5 @@ impl<N: Node, W: Watcher> Space for Machines<N, W> {
 
     fn sizes(&self) -> [u64; 4] {
         self.tables.sizes()
-    }
-}
-
-/// An observer that collects the observations of nodes during their first boot.
-#[derive(Default)]
-struct Catch(Vec<(NodeId, Observation)>);
-
-impl<N: Node> Sink<N> for Catch {
-    fn event(&mut self, event: &Event<'_, N>) {
-        let seen = match event.what {
-            What::Boot { .. } => Observation::Boot,
-            What::Fact(fact) => Observation::Fact(fact.clone()),
-            _ => return,
-        };
-        self.0.extend(event.node.map(|node| (node, seen)));
     }
 }

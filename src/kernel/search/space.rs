@@ -1,7 +1,7 @@
 //! The interface of a search space: it is the same for all protocols, so searches are compiled only once.
 
 use super::flaw::Flaw;
-use super::tables::Code;
+use super::tables::{Code, Kind};
 use crate::schedule::steps::Schedule;
 use std::any::Any;
 use std::fmt::{self, Debug};
@@ -23,7 +23,7 @@ pub struct Successors {
     pub actions: Vec<Action>,
     /// Whether watchers could observe the event.
     pub seen: Vec<bool>,
-    /// Whether an event was omitted because another order of events leads to the same state.
+    /// Whether an event other than a fault was omitted because another order of events leads to the same state.
     pub is_reduced: bool,
     /// Whether another timer could fire if its budget were larger. A state without successors is then not an end of the run.
     pub is_held_back: bool,
@@ -54,6 +54,20 @@ impl Successors {
         let start = if index == 0 { 0 } else { self.ends[index - 1] };
         &self.words[start..self.ends[index]]
     }
+}
+
+/// Returns whether nothing more happens after a state, unless a fault does. Faults may never come, so a run cannot count on them.
+pub fn is_at_rest(next: &Successors) -> bool {
+    !next.is_reduced && next.actions.iter().all(|action| is_fault(action.code, action.how))
+}
+
+/// Returns whether a run can end in the state that has these successors: it is at rest, and not only for lack of a budget.
+pub fn is_end(next: &Successors) -> bool {
+    !next.is_held_back && is_at_rest(next)
+}
+
+pub(super) fn is_fault(code: Code, how: How) -> bool {
+    how != How::Plain || code.kind() == Kind::Crash
 }
 
 /// The event between two states, written with the numbers of the search space.
@@ -122,8 +136,30 @@ pub type Desk = Box<dyn Any + Send>;
 
 /// The search space of one scenario, for any protocol. A state is a list of numbers.
 pub trait Space: Send + Sync {
-    /// Returns the state in which all nodes have just booted, its fingerprint, and the marks that the watchers have set.
+    /// Returns the state in which all nodes have just booted, its fingerprint, and the marks that the watchers have set. If nodes
+    /// make choices when they boot, this is only the first of several [starts](Space::starts).
     fn start(&self) -> (Vec<u32>, Print, u64);
+
+    /// Returns the number of states in which all nodes have just booted.
+    fn starts(&self) -> u64 {
+        1
+    }
+
+    /// Like [`Space::start`], for the start with this number, from 0. The state has the numbers of `desk`.
+    fn nth_start(&self, _desk: &mut Desk, _number: u64) -> (Vec<u32>, Print, u64) {
+        self.start()
+    }
+
+    /// Leaves only one start: the one of the scenario's own run. A search then says nothing about other choices in the first boots.
+    fn start_as_the_run_does(&mut self) {}
+
+    /// Makes the arrival of a message a step even if it has no effect on its node. A search for goals that every run must reach needs this.
+    fn take_every_arrival(&mut self) {}
+
+    /// Returns whether a condition of the search looks at the messages on their way.
+    fn sees_messages(&self) -> bool {
+        false
+    }
 
     /// Returns a desk for one worker thread. Only this worker can use the states that it calculates, until the desk is returned to
     /// [`Space::settle`].
@@ -146,6 +182,12 @@ pub trait Space: Send + Sync {
     /// Converts a path from the start to a schedule. The path has each state, with the numbers of `desk`, and the action that happened in
     /// it.
     fn schedule(&self, path: &[(Vec<u32>, Action)], desk: &mut Desk) -> Schedule;
+
+    /// Like [`Space::schedule`], for a path from the start with this number. The schedule begins with a `Restart` for each node that makes
+    /// choices in its first boot, which has these choices.
+    fn schedule_from(&self, _start: u64, path: &[(Vec<u32>, Action)], desk: &mut Desk) -> Schedule {
+        self.schedule(path, desk)
+    }
 
     /// Returns the marks that the watchers have set permanently in this state: see [`Watcher::achieved`](pessimist_node::Watcher::achieved).
     fn achieved(&self, desk: &Desk, state: &[u32]) -> u64;

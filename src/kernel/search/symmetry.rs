@@ -5,13 +5,12 @@
 //! other. So a search has to visit only one of all states that are renamings of each other (Ip and Dill, "Better verification through
 //! symmetry", 1996). It recognises them because it uses the smallest fingerprint of all renamings of a state.
 //!
-//! The search cannot know whether a protocol treats its peers in the same way. It assumes so, and checks the assumption with samples: for
-//! some states that it has recognised as renamings, it compares the successors.
+//! [`symmetry_check`](super::symmetry_check) makes sure that the protocol treats its peers in the same way.
 
 use super::machine::Machine;
 use crate::disk::{Storage, Sync};
 use crate::{CLIENTS, Plan};
-use pessimist_node::{Cluster, Effect, Node, NodeId, Wire, is_contact};
+use pessimist_node::{Cluster, Effect, Node, NodeId, SortedMap, Value, Wire, fingerprint, is_contact};
 
 /// An exchange of nodes: the new index of each node, by its old index.
 pub type Renaming = Box<[u16]>;
@@ -78,19 +77,39 @@ pub fn machine_print<N: Node>(node: NodeId, machine: &Machine<N>, renaming: &[u1
     cache.iter().for_each(|write| out.feed_value(write));
     for Sync { covers, held, .. } in syncs {
         out.feed(&(covers, held.len()));
+        // The effects up to the next sync take place in one step, so the order of their messages matters only for each receiver.
+        let mut sends = Vec::new();
         for effect in held {
             match effect {
-                Effect::Send { to, msg } => out.feed(&(0, to)).feed_value(msg),
+                Effect::Send { to, msg } => sends.push((*to, msg)),
                 Effect::SetTimer { timer, after } => out.feed(&(1, after)).feed_value(timer),
                 Effect::SetTimerBetween { timer, least, most } => out.feed(&(2, least, most)).feed_value(timer),
                 Effect::CancelTimer(timer) => out.feed(&3).feed_value(timer),
                 Effect::Write(write) => out.feed(&4).feed_value(write),
-                Effect::Sync => _ = out.feed(&5),
+                Effect::Sync => _ = out.feed(&(5, sends_print(sends.drain(..), renaming))),
                 Effect::Observe(fact) => _ = out.feed(&(6, fact)),
             }
         }
+        out.feed(&(7, sends_print(sends.into_iter(), renaming)));
     }
     out.print()
+}
+
+pub fn value_print<V: Value>(value: &V, renaming: &[u16]) -> u128 {
+    let mut out = Wire::renamed(renaming);
+    out.feed_value(value);
+    out.print()
+}
+
+/// Returns the fingerprint of the messages that a node sends in one step, each with its receiver, after a renaming.
+///
+/// A loop over all peers has another order after a renaming. That makes no difference, so only the order for each receiver counts.
+pub fn sends_print<'a, M: Value>(sends: impl Iterator<Item = (NodeId, &'a M)>, renaming: &[u16]) -> u128 {
+    let mut by_receiver: SortedMap<u16, Vec<u128>> = SortedMap::new();
+    for (to, msg) in sends {
+        by_receiver.entry(renaming[to.index()]).or_default().push(value_print(msg, renaming));
+    }
+    fingerprint(&by_receiver)
 }
 
 /// Returns the names of the interchangeable nodes, to show them to people.

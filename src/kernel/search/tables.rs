@@ -52,6 +52,8 @@ pub struct Shelf<T> {
     /// The fingerprint of each value. A search reads these much more often than the values, so they are close together.
     prints: Vec<u128>,
     by_print: Map<u128, Id>,
+    /// If the search uses symmetry, finds a value by its fingerprint under the exchange that changes nothing.
+    by_renamed: Map<u128, Id>,
 }
 
 /// A value. If the search uses symmetry, it has its fingerprint under each exchange of interchangeable nodes.
@@ -63,7 +65,7 @@ struct Entry<T> {
 
 impl<T> Default for Shelf<T> {
     fn default() -> Self {
-        Shelf { values: Vec::new(), prints: Vec::new(), by_print: Map::default() }
+        Shelf { values: Vec::new(), prints: Vec::new(), by_print: Map::default(), by_renamed: Map::default() }
     }
 }
 
@@ -89,6 +91,9 @@ impl<T> Shelf<T> {
         let id = self.values.len() as Id;
         assert!(id < LOCAL, "expected at most 268 million different parts in a search, found more");
         self.by_print.insert(print, id);
+        if let Some(same) = entry.renamed.first() {
+            self.by_renamed.entry(*same).or_insert(id);
+        }
         self.prints.push(print);
         self.values.push(entry);
         id
@@ -114,6 +119,11 @@ impl<T> Shelf<T> {
 /// Returns the number of a value in the shared shelf or in a thread's own shelf.
 fn known<T>(shared: &Shelf<T>, own: &Shelf<T>, print: u128) -> Option<Id> {
     shared.find(print).or_else(|| own.find(print).map(|id| id | LOCAL))
+}
+
+/// Like [`known`], for a fingerprint under an exchange of nodes: returns the value that results from the exchange.
+fn known_as_renamed<T>(shared: &Shelf<T>, own: &Shelf<T>, print: u128) -> Option<Id> {
+    shared.by_renamed.get(&print).copied().or_else(|| own.by_renamed.get(&print).map(|id| id | LOCAL))
 }
 
 /// A machine, and the events that can happen at it by themselves.
@@ -338,6 +348,16 @@ impl<N: Node, W: Watcher> Desk<'_, N, W> {
     pub fn sight(&self, id: Id) -> &Sight {
         let (tables, index) = self.locate(id);
         &tables.common.sights.values[index].value
+    }
+
+    /// Returns the machine that results from an exchange of nodes, if the tables have it.
+    pub fn renamed_machine(&self, id: Id, renaming: usize) -> Option<Id> {
+        known_as_renamed(&self.shared.machines, &self.own.machines, self.machine_print(id, Some(renaming)))
+    }
+
+    /// Returns the message that results from an exchange of nodes, if the tables have it.
+    pub fn renamed_message(&self, id: Id, renaming: usize) -> Option<Id> {
+        known_as_renamed(&self.shared.messages, &self.own.messages, self.message_print(id, Some(renaming)))
     }
 
     /// Returns the fingerprint under each exchange of nodes.

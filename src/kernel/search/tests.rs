@@ -7,15 +7,35 @@ use super::expand::{Expander, MACHINES, TALLY};
 use super::machine::Machine;
 use super::tables::{self, Sent, Tables};
 use super::{Arrivals, Bounds, Machines, Network, Print, Space, Successors};
+use crate::disk::{Storage, Sync};
 use crate::network::delivery::Envelope;
+use crate::process::Process;
 use crate::{Choice, Plan, World};
-use pessimist_node::{Node, SortedSet};
+use pessimist_node::{Effect, Node, SortedSet};
 use rand::RngExt;
 use rand_chacha::ChaCha8Rng;
 use rand_chacha::rand_core::SeedableRng;
 
 /// Maximum number of steps of a walk.
 const STEPS: usize = 50;
+
+impl<N: Node> Machine<N> {
+    /// Converts a process of a run with a schedule. `ticks` is the number of ticks of its clock so far.
+    fn from_process(process: &Process<N>, ticks: u32) -> Self {
+        let Storage { platter, cache, syncs } = &process.disk.storage;
+        let sync = |sync: &Sync<_, (Effect<N>, _)>| Sync {
+            id: (),
+            covers: sync.covers,
+            held: sync.held.iter().map(|(effect, _)| effect.clone()).collect(),
+        };
+        Machine {
+            state: process.state.clone(),
+            disk: Storage { platter: platter.clone(), cache: cache.clone(), syncs: syncs.iter().map(sync).collect() },
+            timers: process.timers.values().cloned().collect(),
+            ticks,
+        }
+    }
+}
 
 /// Takes random walks through a search space, and repeats each as a run. Checks that at the end nodes, disks, caches, syncs, timers,
 /// messages on their way and remaining operations are the same. Returns the types of steps that the walks had.
@@ -25,7 +45,8 @@ fn walks_agree<N: Node>(plan: &Plan, config: N::Config, bounds: &Bounds, walks: 
     for seed in 0..walks {
         let mut chance = ChaCha8Rng::seed_from_u64(seed);
         let mut desk = space.desk();
-        let (mut state, mut print, _) = space.start();
+        let start = seed % space.starts();
+        let (mut state, mut print, _) = space.nth_start(&mut desk, start);
         let (mut path, mut next) = (Vec::new(), Successors::default());
         for _ in 0..chance.random_range(1..=STEPS) {
             next.clear();
@@ -39,7 +60,7 @@ fn walks_agree<N: Node>(plan: &Plan, config: N::Config, bounds: &Bounds, walks: 
         }
         let own: &mut Tables<N, ()> = desk.downcast_mut().expect("a desk of this space");
         let way = space.way(&path, own);
-        let (schedule, world) = space.run(&way, own);
+        let (schedule, world) = space.run(start, &way, own);
         agree(&space, own, (&state, print), &world, seed);
         kinds.extend(schedule.steps.iter().map(|step| word(&step.choice)));
         kinds.extend(schedule.steps.iter().any(|step| !step.answers.is_empty()).then_some("Choose"));

@@ -2,7 +2,9 @@
 
 use super::ProofReport;
 use pessimist_condition::Data;
+use pessimist_explore::nodes_with_overlapping_calls;
 use pessimist_explore::proof::{Effort, Obstacle, Tried};
+use pessimist_kernel::search::Network;
 use pessimist_node::Cluster;
 use pessimist_trace::{count_of, hung, shown};
 use std::sync::Arc;
@@ -46,12 +48,19 @@ impl ProofReport<'_> {
     fn not_covered(&self, effort: &Effort) -> String {
         let settings = format!("other settings than {}", self.scenario.protocol.text());
         let has_whole_states = effort.tried.iter().any(|tried| matches!(tried, Tried::Whole(_)));
+        let bounds = &self.scenario.exploration.bounds;
+        let has_copies = bounds.duplicates != Some(0) && bounds.network != Network::Duplicating;
+        let sees_messages = self.conditions.iter().any(|condition| !condition.kinds().is_empty());
+        let can_overlap = !nodes_with_overlapping_calls(&self.scenario.plan).is_empty();
+
         let parts = [
             (has_whole_states, "other mixtures of fields, in which the conditions may not be inductive"),
             (true, "other clusters"),
             (true, &settings),
             (self.scenario.tree.field("workload").is_some(), "other operations"),
+            (can_overlap, "operations of one node that overlap"),
             (true, "other faults"),
+            (has_copies && sees_messages, "a duplicate that is in flight before its original has arrived"),
             (effort.has_read_clocks, "clocks that move, although the protocol reads them"),
         ];
         parts.iter().filter(|(applies, _)| *applies).map(|(_, text)| *text).collect::<Vec<_>>().join("; ")

@@ -6,8 +6,9 @@ mod json;
 use crate::commands::with_variant;
 use assumptions::{bounds_in_words, on_its_way};
 use pessimist_condition::formula_of;
-use pessimist_explain::{UNCHECKED_HEAD, UNJUDGED_HEAD, VERDICT_HEADS};
+use pessimist_explain::{Standing, UNCHECKED_HEAD, UNJUDGED_HEAD, VERDICT_HEADS};
 use pessimist_explore::{Ended, Found, Report, SearchStrategy, Searched, Trouble, failed_claim};
+use pessimist_kernel::split_boots;
 use pessimist_scenario::{Exploration, Scenario, searched_conditions};
 use pessimist_trace::{count_of, grouped, hung};
 
@@ -26,6 +27,8 @@ pub struct SearchReport<'a> {
     pub excluded: Option<String>,
     /// The parts of the scenario that the search does not use.
     pub omissions: Vec<String>,
+    /// The marks of the goals of every run that some run had not reached when it had used up its timeouts.
+    pub cut_short: u64,
 }
 
 impl<'a> SearchReport<'a> {
@@ -129,7 +132,14 @@ impl<'a> SearchReport<'a> {
         let names: Vec<&str> = promises.chain(conditions).chain(ends.iter().map(String::as_str)).collect();
         let idle = self.unjudged();
         let (mut unjudged, mut verdicts) = (Vec::new(), Vec::new());
-        for (index, verdict) in self.searched().verdicts().into_iter().enumerate() {
+        for (index, mut verdict) in self.searched().verdicts().into_iter().enumerate() {
+            if let Some(goal) = index.checked_sub(names.len() - ends.len()).filter(|goal| self.is_cut_short(*goal))
+                && verdict.standing == Standing::Held
+            {
+                verdict.text =
+                    format!("{}: reached in the runs that end within these bounds, which are not all", ends[goal]);
+            }
+
             let is_idle = names.get(index).is_some_and(|name| idle.contains(name));
             if is_idle { &mut unjudged } else { &mut verdicts }.push(verdict);
         }
@@ -143,6 +153,18 @@ impl<'a> SearchReport<'a> {
         lines
     }
 
+    /// Returns whether some run has used up its timeouts before the goal of every run with this index.
+    fn is_cut_short(&self, goal: usize) -> bool {
+        let wanted = &self.scenario.exploration.wanted;
+        goal < wanted.eventually.len() && self.cut_short >> wanted.eventually(goal) & 1 == 1
+    }
+
+    /// Returns the number of steps of the found run, in words. The first boots are no steps.
+    fn count_steps(&self, found: &Found) -> String {
+        let (_, schedule) = split_boots(&found.schedule, &self.scenario.plan.cluster);
+        count_of(schedule.steps.len(), "step")
+    }
+
     /// Returns the expectations of the found run: the violation that it shows, or else the goal that it misses.
     fn expectations(&self) -> Vec<String> {
         let broken = self.searched().broken().map(|property| format!("Violated({property})"));
@@ -153,14 +175,15 @@ impl<'a> SearchReport<'a> {
     /// Returns the found run as the text of a scenario. `command` repeats the search.
     pub fn as_scenario(&self, found: &Found, command: &str) -> String {
         let text = self.scenario.scheduled(&found.schedule, &self.expectations());
-        let steps = count_of(found.schedule.steps.len(), "step");
+        let steps = self.count_steps(found);
         format!("// Found by {command}: {steps}.\n{text}")
     }
 
-    /// Returns the `steps` of the found run, and then the report of its `violation`, which can be empty.
-    pub fn story(&self, found: &Found, steps: &[String], violation: Vec<String>) -> Vec<String> {
+    /// Returns the `boots` and the `steps` of the found run, and then the report of its `violation`, which can be empty.
+    pub fn story(&self, found: &Found, boots: &[String], steps: &[String], violation: Vec<String>) -> Vec<String> {
         let mut lines = vec![String::new()];
         lines.extend(hung("FOUND  ", &self.headline(found)));
+        lines.extend(boots.iter().flat_map(|boot| hung("    0  ", boot)));
         for (index, step) in steps.iter().enumerate() {
             if found.trouble == Trouble::Lasso(index) {
                 lines.push("       From here on, the run repeats:".to_owned());
@@ -180,16 +203,19 @@ impl<'a> SearchReport<'a> {
     }
 
     fn headline(&self, found: &Found) -> String {
-        let steps = count_of(found.schedule.steps.len(), "step");
+        let steps = self.count_steps(found);
         let fewest = if self.strategy == SearchStrategy::Breadth { ", the fewest that do" } else { "" };
         let (broken, missed) = (self.searched().broken(), self.searched().missed().unwrap_or_default());
         if let Some(condition) = self.searched().broken_condition() {
             return format!("{condition} is false after {steps}{fewest}");
         }
+
+        let can_crash = self.scenario.exploration.bounds.crashes != Some(0);
+        let nothing = if can_crash { "no event but a crash is possible" } else { "no event is possible" };
         match (found.trouble, broken) {
             (Trouble::Broken, Some(property)) => format!("{property} is broken in {steps}{fewest}"),
             (Trouble::Lasso(_), _) => format!("{missed} may never happen: after {steps} the run repeats"),
-            _ => format!("{missed} has not happened, and no event is possible after {steps}"),
+            _ => format!("{missed} has not happened, and {nothing} after {steps}"),
         }
     }
 }

@@ -9,14 +9,27 @@ use super::prices::PricesText;
 use super::schema::{At, File, GuessEntry};
 use super::show::Shown;
 use crate::plot::claim_of;
+use crate::resolve::boot_choices::BootChoiceText;
 use crate::text::diagnostic::{Checked, Mistake};
 use crate::text::syntax::{Kind, Node};
 use crate::tree::entries_mut;
 use serde::de::{self, DeserializeOwned, Visitor};
 use std::sync::LazyLock;
 
-const LATER: &[&str] =
-    &["contacts", "prices", "show", "prove", "intro", "lesson", "words", "late", "hunt", "regression", "inherits"];
+const LATER: &[&str] = &[
+    "contacts",
+    "prices",
+    "show",
+    "prove",
+    "intro",
+    "lesson",
+    "words",
+    "late",
+    "hunt",
+    "regression",
+    "inherits",
+    "boot_choices",
+];
 const LATER_IN_GUESS: &[&str] = &["choices"];
 
 #[derive(Default)]
@@ -37,6 +50,8 @@ pub struct LaterFields {
     pub words: WordsText,
     /// The nodes and groups that are down until `Restart` starts them.
     pub late: Vec<At<String>>,
+    /// The choices that nodes make in their first boot.
+    pub boot_choices: Vec<BootChoiceText>,
     /// Whether the scenario is a regression test, whose steps and faults need not all happen.
     pub regression: bool,
 }
@@ -70,6 +85,7 @@ pub fn read(root: &Node) -> Checked<(File, LaterFields)> {
             lesson: later(root, "lesson")?,
             regression: later(root, "regression")?.unwrap_or_default(),
             late: later(root, "late")?.unwrap_or_default(),
+            boot_choices: later(root, "boot_choices")?.unwrap_or_default(),
             words: later(root, "words")?.unwrap_or_default(),
         },
     ))

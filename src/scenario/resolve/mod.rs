@@ -2,6 +2,7 @@
 
 #![allow(missing_docs, reason = "an item has a comment only if its name and type do not say enough")]
 
+pub(super) mod boot_choices;
 pub(super) mod choices;
 pub(super) mod claims;
 pub(super) mod contacts;
@@ -32,7 +33,9 @@ use pessimist_check::watch::GoalCondition;
 use pessimist_check::{Answer, Claim, Question};
 use pessimist_condition::Formula;
 use pessimist_kernel::{Action, DiskPlan, Keys, Plan, Rule, RuleId, SyncHolds, Topology, UNNAMED, make_lenient};
-use pessimist_node::{Cluster, ClusterError, NodeId, SimSpan, SimTime, with_late_nodes, with_words};
+use pessimist_node::{
+    Cluster, ClusterError, NodeId, SimSpan, SimTime, with_boot_choices, with_late_nodes, with_words,
+};
 use prices::Prices;
 use rules::KindNames;
 use std::collections::BTreeMap;
@@ -72,6 +75,7 @@ pub fn resolve(root: &Node) -> Checked<Resolved> {
         contacts
     });
     plan.cluster = with_late_nodes(&plan.cluster, late_nodes(&names, &later.late, root)?);
+    plan.cluster = with_boot_choices(&plan.cluster, boot_choices::resolve(&names, &later.boot_choices)?);
     for (name, clock) in &file.clocks.0 {
         plan.clocks.extend(names.nodes(name)?.into_iter().map(|node| (node, clock.plan())));
     }

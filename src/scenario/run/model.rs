@@ -9,19 +9,24 @@ use pessimist_node::{Cluster, Node};
 
 /// The functions of [`Parts`], for any protocol.
 pub trait Model {
-    fn start(&self) -> Result<(Vec<Local>, Vec<u32>), Flaw>;
+    fn starts(&self) -> Result<u64, Flaw>;
+    fn start(&self, number: u64) -> (Vec<Local>, Vec<u32>);
     fn steps(&mut self, local: Local, message: Option<u32>) -> Result<Vec<LocalStep>, Flaw>;
     fn with_fields(&mut self, local: Local, changes: &[FieldChange<'_>]) -> Option<Local>;
     fn loss(&self, local: Local, message: u32) -> LocalStep;
     fn state(&mut self, local: Local, cluster: &Cluster) -> NodeState;
     fn message(&mut self, message: u32, cluster: &Cluster) -> Message;
-    fn schedule(&mut self, steps: &[(&LocalStep, How)]) -> Schedule;
+    fn schedule(&mut self, start: u64, steps: &[(&LocalStep, How)]) -> Schedule;
     fn has_read_clocks(&self) -> bool;
 }
 
 impl<N: Node> Model for Parts<N> {
-    fn start(&self) -> Result<(Vec<Local>, Vec<u32>), Flaw> {
-        Parts::start(self)
+    fn starts(&self) -> Result<u64, Flaw> {
+        Parts::starts(self)
+    }
+
+    fn start(&self, number: u64) -> (Vec<Local>, Vec<u32>) {
+        Parts::start(self, number)
     }
 
     fn steps(&mut self, local: Local, message: Option<u32>) -> Result<Vec<LocalStep>, Flaw> {
@@ -47,8 +52,8 @@ impl<N: Node> Model for Parts<N> {
         states::message::<N>(from, to, &msg, cluster)
     }
 
-    fn schedule(&mut self, steps: &[(&LocalStep, How)]) -> Schedule {
-        Parts::schedule(self, steps)
+    fn schedule(&mut self, start: u64, steps: &[(&LocalStep, How)]) -> Schedule {
+        Parts::schedule(self, start, steps)
     }
 
     fn has_read_clocks(&self) -> bool {

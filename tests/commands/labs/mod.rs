@@ -7,6 +7,7 @@ use regex::Regex;
 use std::fs;
 use std::path::Path;
 
+mod complete_searches;
 mod conditions;
 mod copies;
 mod failures;

@@ -8,7 +8,7 @@ mod shorter_runs;
 mod steps;
 mod trees;
 
-pub use steps::found_steps;
+pub use steps::{found_boots, found_steps};
 
 use super::failure::{STATES, counted_events};
 use super::reason::{PreparedScenario, Reason};

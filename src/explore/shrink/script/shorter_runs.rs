@@ -131,6 +131,8 @@ impl<'a> Case<'a> {
             Wanted { always: vec![self.reason.sought.property()?], eventually: Vec::new(), sometimes: Vec::new() };
         let marks = Marks { never: wanted.never(), eventually: 0 };
         let mut space = runner.space(&bounds, &wanted).ok()?;
+        // A script is played with the first boots of its scenario, so a run from another start would not repeat.
+        space.start_as_the_run_does();
         let limits = Limits {
             depth: Some(self.script.cues.len() as u32),
             states: tries.work_left() / WORK_OF_STATE + 1,

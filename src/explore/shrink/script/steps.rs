@@ -4,8 +4,8 @@ use super::super::tree;
 use super::Case;
 use pessimist_check::Claim;
 use pessimist_explain::message_fields;
-use pessimist_kernel::{Choice, Schedule, ScheduleStep};
-use pessimist_node::{EventId, Fact, SimSpan, quoted};
+use pessimist_kernel::{Choice, Schedule, ScheduleStep, split_boots};
+use pessimist_node::{EventId, Fact, NodeId, SimSpan, quoted};
 use pessimist_scenario::{Failure, RecordedRun, step_told};
 use pessimist_trace::{EventKind, Lines, Trace, event_text, plain};
 
@@ -66,6 +66,7 @@ impl Case<'_> {
 
 /// Describes the steps of a run that a search has found, with their operations, the fields of their messages, and their facts.
 pub fn found_steps(opened: &mut RecordedRun, schedule: &Schedule) -> Vec<String> {
+    let (_, schedule) = split_boots(schedule, opened.session.trace().cluster());
     let describe = |(step, number): (&ScheduleStep, usize)| {
         let fields = fields_of_step(opened, number);
         let trace = opened.session.trace();
@@ -76,6 +77,9 @@ pub fn found_steps(opened: &mut RecordedRun, schedule: &Schedule) -> Vec<String>
         let (plain, with_answers) = (told(Vec::new()), told(answers));
         let what = match (&step.choice, events_of_step(trace, number).next()) {
             (Choice::Ask(_), Some(call)) => event_text(trace, call),
+            (Choice::Deliver(_), Some(loss)) if trace.record(loss).kind() == EventKind::Lost => {
+                event_text(trace, loss) + &fields
+            }
             (Choice::Deliver(message), _) if message.nth == 1 => format!("{plain}{fields}"),
             (Choice::Deliver(_), Some(arrival)) if !fields.is_empty() => event_text(trace, arrival) + &fields,
             _ => plain.clone(),
@@ -84,6 +88,20 @@ pub fn found_steps(opened: &mut RecordedRun, schedule: &Schedule) -> Vec<String>
         format!("{what}{}{separator}{effects}", &with_answers[plain.len()..])
     };
     schedule.steps.iter().zip(1..).map(describe).collect()
+}
+
+/// Describes the first boot of each node that makes choices in it, for a run that a search has found.
+pub fn found_boots(trace: &Trace, schedule: &Schedule) -> Vec<String> {
+    let describe = |(node, choices): (NodeId, Vec<u32>)| {
+        let is_own_fact = |event: &EventId| trace.node(*event) == Some(node) && trace.fact(*event).is_some();
+        let facts = events_of_step(trace, 0).filter(is_own_fact).take(MAX_EFFECTS);
+        let facts: String = facts.map(|fact| format!("; {}", event_text(trace, fact))).collect();
+
+        let items: Vec<String> = choices.iter().map(|index| format!("item {index}")).collect();
+        format!("{} boots and chooses {}{facts}", trace.cluster().name(node), items.join(", then "))
+    };
+    let (choices, _) = split_boots(schedule, trace.cluster());
+    choices.into_iter().map(describe).collect()
 }
 
 /// The failure of a run, as its steps report it.

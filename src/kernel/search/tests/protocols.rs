@@ -53,7 +53,7 @@ fn raft_agrees(plan: &Plan, bounds: &Bounds, kinds: &[&str]) {
 
 #[test]
 fn raft_with_disks_that_lose() {
-    let kinds = ["Ask", "Crash", "Deliver", "Drop", "Duplicate", "Expire", "Restart", "Synced", "Tick"];
+    let kinds = ["Ask", "Choose", "Crash", "Deliver", "Drop", "Duplicate", "Expire", "Restart", "Synced", "Tick"];
     raft_agrees(&raft(), &bounds(), &kinds);
 }
 
@@ -72,7 +72,7 @@ fn raft_with_syncs_that_take_no_time() {
     for mode in [DiskMode::Loses, DiskMode::Lies] {
         let mut plan = raft();
         plan.disk.mode = mode;
-        let kinds = ["Ask", "Crash", "Deliver", "Drop", "Duplicate", "Expire", "Restart", "Tick"];
+        let kinds = ["Ask", "Choose", "Crash", "Deliver", "Drop", "Duplicate", "Expire", "Restart", "Tick"];
         raft_agrees(&plan, &Bounds { syncs_at_once: true, ..bounds() }, &kinds);
     }
 }

@@ -75,7 +75,13 @@ impl NameCheck {
 /// Gives each state of a node every message that was sent to it, whether or not a run could, and collects the results.
 fn examples(model: &mut dyn Model, cluster: &Cluster) -> Vocabulary {
     let mut vocabulary = Vocabulary::default();
-    let Ok((mut new_states, mut new_messages)) = model.start() else { return vocabulary };
+    let (mut new_states, mut new_messages) = (Vec::new(), Vec::new());
+    for number in (0..model.starts().unwrap_or(0)).take(MOST_TRIALS) {
+        let (nodes, messages) = model.start(number);
+        new_states.extend(nodes);
+        new_messages.extend(messages);
+    }
+
     let (mut states, mut messages) = (SortedSet::new(), SortedSet::new());
     let mut tried = SortedSet::new();
     while !(new_states.is_empty() && new_messages.is_empty()) {

@@ -23,6 +23,7 @@ pub struct WithFormulas<N: Node> {
     goals: Vec<(u32, Formula)>,
     /// The mark that a formula has an instance, with its premise if it has one.
     premises: Vec<(u32, Option<Formula>)>,
+    sees_messages: bool,
     names: NameCheck,
     vocabulary: Mutex<Vocabulary>,
     /// The first error that a function has raised.
@@ -47,10 +48,17 @@ fn inner(desk: &Desk) -> &Desk {
     &desk.downcast_ref::<Own>().expect(FOREIGN).desk
 }
 
+fn looks_at_messages<N: Node>(formula: &Formula, config: &N::Config) -> bool {
+    match formula.is_function() {
+        true => function_called::<N>(config, formula.text()).is_some_and(|function| function.reads_messages),
+        false => !formula.kinds().is_empty(),
+    }
+}
+
 impl<N: Node> WithFormulas<N> {
     /// Returns the space itself if none of the invariants and goals is a formula.
     pub fn around(
-        space: Machines<N, Watch>,
+        mut space: Machines<N, Watch>,
         (wanted, invariants, goals): (&Wanted, &[Arc<Condition>], &[GoalCondition]),
         (plan, config): (&Plan, &N::Config),
         names: &NameCheck,
@@ -64,6 +72,12 @@ impl<N: Node> WithFormulas<N> {
         if formulas.is_empty() && goals.is_empty() {
             return Box::new(space);
         }
+
+        let sees_messages = formulas.iter().chain(&goals).any(|(_, formula)| looks_at_messages::<N>(formula, config));
+        if sees_messages {
+            space.take_every_arrival();
+        }
+
         let premise = |(index, condition): (usize, &Arc<Condition>)| {
             Some((judged_condition(wanted, invariants.len(), index)?, formula_of(condition)?.premise()))
         };
@@ -76,6 +90,7 @@ impl<N: Node> WithFormulas<N> {
             formulas,
             goals,
             premises,
+            sees_messages,
             names,
             vocabulary: Mutex::default(),
             mistake: OnceLock::new(),
@@ -154,6 +169,29 @@ impl<N: Node> Space for WithFormulas<N> {
         (state, print, marks | more)
     }
 
+    fn starts(&self) -> u64 {
+        self.space.starts()
+    }
+
+    fn nth_start(&self, desk: &mut Desk, number: u64) -> (Vec<u32>, Print, u64) {
+        let own = own(desk);
+        let (state, print, marks) = self.space.nth_start(&mut own.desk, number);
+        let more = self.marks(own, &state, print);
+        (state, print, marks | more)
+    }
+
+    fn start_as_the_run_does(&mut self) {
+        self.space.start_as_the_run_does();
+    }
+
+    fn take_every_arrival(&mut self) {
+        self.space.take_every_arrival();
+    }
+
+    fn sees_messages(&self) -> bool {
+        self.sees_messages
+    }
+
     fn desk(&self) -> Desk {
         let desk = self.space.desk();
         Box::new(Own { desk, machines: SortedMap::new(), messages: SortedMap::new(), marks: SortedMap::new() })
@@ -182,6 +220,10 @@ impl<N: Node> Space for WithFormulas<N> {
 
     fn schedule(&self, path: &[(Vec<u32>, Action)], desk: &mut Desk) -> Schedule {
         self.space.schedule(path, &mut own(desk).desk)
+    }
+
+    fn schedule_from(&self, start: u64, path: &[(Vec<u32>, Action)], desk: &mut Desk) -> Schedule {
+        self.space.schedule_from(start, path, &mut own(desk).desk)
     }
 
     fn achieved(&self, desk: &Desk, state: &[u32]) -> u64 {

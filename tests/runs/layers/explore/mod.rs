@@ -6,6 +6,7 @@ mod flaws;
 mod formulas;
 mod manners;
 mod proofs;
+mod random_protocols;
 mod shortcuts;
 
 use pessimist::explore::{Limits, Looked, Marks, Options, Report, SearchStrategy, marks_of, search};
