@@ -50,7 +50,7 @@ pub use judge::majorities::{UnelectedLeader, unelected_leader};
 pub use judge::outcomes::{outcomes, was_asked};
 pub use judge::service::{Gap, Missing, judge_of_service};
 pub use judge::skipped::{
-    FaultOrigin, RunDetails, Skip, fault_origins, run_details, run_details_mut, set_fault_origins,
+    FaultOrigin, RunDetails, Skip, TooShort, fault_origins, run_details, run_details_mut, set_fault_origins,
     set_skipped_faults, skipped_faults,
 };
 pub use judge::workloads::final_reads::RECOVERY;
@@ -61,7 +61,7 @@ pub use measures::{Measures, Meter, Traffic};
 pub use property::{Definition, Timing, deciders, definition_of};
 pub use transactions::assumption::Assumption;
 pub use verdict::{
-    Miss, Ruling, TRUE_FROM_START, Verdict, deciding_event, doubt, is_momentary, is_true_from_start, lack, miss,
-    result_of_question, unseen,
+    Applicable, Miss, Ruling, TRUE_FROM_START, Verdict, applicable_properties, deciding_event, doubt, is_momentary,
+    is_true_from_start, lack, miss, result_of_question, unseen,
 };
 pub use violation::Violation;

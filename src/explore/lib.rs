@@ -29,8 +29,9 @@ pub mod sweep;
 mod verdict;
 
 pub use failure::{
-    EndedRun, Grounds, Purpose, RunFailure, Unjudged, broken_expectation, broken_promise, failure_of,
-    first_violation, is_endless, leader_note, test_notes, unexpected, unjudged,
+    EndedRun, Grounds, Purpose, Repeatable, RunFailure, Unjudged, broken_expectation, broken_promise, failure_of,
+    first_violation, is_endless, is_only_too_short, leader_note, needed_end, test_notes, unexpected, unjudged,
+    without_expectations,
 };
 pub use first_failure::{first_failing_seed, lowest_failing};
 pub use found_run::{add_ignored_arrivals, failed_claim};

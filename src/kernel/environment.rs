@@ -7,6 +7,7 @@ use crate::network::links::{LinkState, Wiring};
 use crate::plan::{Plan, RuleId};
 use crate::queue::Queue;
 use crate::random::pool::Pool;
+use crate::rules::calm::calm_from;
 use crate::rules::faults::{Ending, Occurrence};
 use crate::rules::in_force::InForce;
 use crate::rules::triggers::{Asking, Firing, RuleState, Watch};
@@ -34,6 +35,8 @@ pub struct Environment {
     pub asking: SortedMap<(RuleId, NodeId), Asking>,
     /// The repeating rules that a hunt has stopped.
     pub stopped_rules: Vec<RuleId>,
+    /// The time from which no rule adds a fault or a request: see [`running_on`](crate::running_on).
+    pub calm_from: Option<SimTime>,
     /// The current keys of each rule whose keys are retired by use.
     pub pools: SortedMap<RuleId, Pool>,
     /// The last fresh number for each key.
@@ -80,6 +83,7 @@ impl Environment {
             operations: Log::new(),
             asking: SortedMap::new(),
             stopped_rules: Vec::new(),
+            calm_from: calm_from(&plan),
             pools: SortedMap::new(),
             fresh: SortedMap::new(),
             leader: None,

@@ -332,7 +332,7 @@ impl<N: Node> World<N> {
             }
             ControlAction::Turn(rule, client, turn) => {
                 let is_up = self.node(client).is_some();
-                if self.environment.takes_turn(rule, client, turn, is_up) {
+                if !self.environment.is_silenced(rule) && self.environment.takes_turn(rule, client, turn, is_up) {
                     self.ask(rule, client, turn, sink);
                 }
             }

@@ -24,7 +24,7 @@ mod tests;
 use crate::gauges::Gauges;
 use crate::moments::booted;
 use crate::story::questions::{comes_up, frequency};
-use crate::story::verdicts::{is_allowed, judgements, lesson, remarks, shown_violations};
+use crate::story::verdicts::{caveats, is_allowed, judgements, lesson, remarks, shown_violations, unjudged};
 use crate::story::{StoryParts, setting};
 use broken::{Alarm, Broken};
 use clocks::ClockSetting;
@@ -97,7 +97,7 @@ pub struct Film {
     cuts: Vec<(u64, Vec<(usize, usize)>)>,
     scenes: Vec<NarratedScene>,
     questions: Vec<Question>,
-    /// `held`, `shown`, `broken` or `note`, and a description. The last one can be the `lesson`.
+    /// `unjudged`, `held`, `shown`, `broken` or `note`, and a description. The last one can be the `lesson`.
     verdicts: Vec<(&'static str, String)>,
     broken: Vec<Broken>,
     alarms: Vec<Alarm>,
@@ -172,8 +172,11 @@ impl Film {
         let cluster = trace.cluster();
         let verdicts =
             judgements(scenario, rulings, opened, false).into_iter().map(|it| (word(it.standing), it.text()));
+        let verdicts = unjudged(scenario, rulings).into_iter().map(|text| ("unjudged", text)).chain(verdicts);
+
         let mut notes = remarks(scenario, rulings);
-        if !is_changed(scenario) && !is_logged(scenario) {
+        if !is_changed(scenario) && !is_logged(scenario) && opened.session.panic().is_none() {
+            notes.extend(caveats(scenario, &opened.judge));
             notes.extend(skip_notes(scenario, &opened.judge, |_| true));
             notes.extend(leader_note(scenario, &opened.judge));
         }

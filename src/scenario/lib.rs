@@ -440,3 +440,8 @@ fn protocol(tree: &Node) -> Checked<ProtocolText> {
         }
     }
 }
+
+/// Returns whether a scenario's nodes were written for Maelstrom. This is no method, because the methods of [`Scenario`] are released.
+pub fn is_maelstrom(scenario: &Scenario) -> bool {
+    scenario.is_maelstrom()
+}

@@ -6,12 +6,15 @@
 /** The number of seeds that are tried, and the maximum number of failing ones that get a button. */
 const [SEEDS, OFFERED_SEEDS] = [200, 8];
 
+/** @type {Record<string, string>} The signs of the verdicts that have not held. */
+const VERDICT_SIGNS = { broken: '✕', unjudged: 'Not judged:', note: 'Note:' };
+
 /** @type {Branch | null} The run whose code and scenario were tried. */
 let triedBranch = null;
 
 /** Shows the verdicts, so that the author of a protocol need not wait for the end of the film. @param {LiveFilm} [film] */
 function drawOutcome(film) {
-  const line = (/** @type {string[]} */ [how, text]) => create('span', { className: how === 'broken' ? how : '' }, `${how === 'broken' ? '✕' : '✓'} ${text}`);
+  const line = (/** @type {string[]} */ [how, text]) => create('span', { className: how === 'broken' ? how : '' }, `${VERDICT_SIGNS[how] ?? '✓'} ${text}`);
   const lines = film?.verdicts.filter(([how]) => how !== 'lesson').map(line) ?? [];
   $('outcome').replaceChildren(...lines.length ? ['In this one run:'] : [], ...lines);
   if (film) $('outcome').dataset.digest = film.digest;

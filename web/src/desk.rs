@@ -8,6 +8,7 @@ use pessimist::node::{EventId, Fact, SimSpan, SimTime};
 use pessimist::report::{Film, Filmed, unfinished_run};
 use pessimist::scenario::{RecordedRun, Registry, Runner, Scenario, Session};
 use pessimist::trace::{Digest, Lines, MOST_DRAWN};
+use pessimist_explore::Repeatable;
 use pessimist_explore::experiments::later_end;
 use pessimist_explore::{Grounds, Purpose};
 #[cfg(feature = "programs")]
@@ -241,7 +242,12 @@ impl Desk {
         if let Some(why) = unfinished_run(&scenario, Some(&*runner), &opened) {
             return Err(why);
         }
+
         let end = opened.session.end();
+        if failure.is_none() {
+            let repeatable = Repeatable { scenario: &scenario, runner: &*runner, seed };
+            repeatable.excuse_early_end(&mut opened.judge, opened.session.over(), end);
+        }
         let rulings: Vec<(Ruling, _)> =
             scenario.expect.iter().map(|expectation| opened.judge.ruling(&expectation.claim, end)).collect();
         let film = Film::new(Filmed {

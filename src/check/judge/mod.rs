@@ -183,6 +183,10 @@ impl Judge {
 
     /// Returns the first violation of a property. An error says why the run cannot be judged.
     pub(super) fn check(&self, property: Property) -> Result<Option<Violation>, String> {
+        if let Some(reason) = self.details.excuse(&crate::Claim::Holds(property)) {
+            return Err(reason);
+        }
+
         let found = self.check_facts(property)?;
         match &self.service {
             Some(service) => service.confirm(self, property, found),

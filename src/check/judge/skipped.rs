@@ -1,6 +1,7 @@
 //! Planned faults that did not happen or had no effect. The events do not show them, so the simulator reports them at the end of a run.
 
 use super::Judge;
+use crate::claim::Claim;
 use pessimist_node::{EventId, FactKind, SimSpan, SimTime};
 
 /// The reason why a planned fault or repair never happened, or did nothing.
@@ -75,6 +76,36 @@ pub struct RunDetails {
     pub skipped_steps: usize,
     /// The messages and timers whose handlers never ran, if coverage was measured.
     pub idle_handlers: Option<Vec<String>>,
+    /// The claims that are false only because the run has ended too early. They are not judged.
+    pub too_short: Vec<TooShort>,
+    /// A later end at which a failure that the scenario is meant to show has gone. Its lesson is then not true of this run.
+    pub planned_failure_ends: Option<SimTime>,
+}
+
+/// A claim that is false at the end of a run, and true if the run goes on without new faults and requests.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct TooShort {
+    /// The claim.
+    pub claim: Claim,
+    /// The reason why it is not judged, with what is missing at the end.
+    pub reason: String,
+    /// An end at which it is true.
+    pub until: SimTime,
+}
+
+impl TooShort {
+    /// `at_the_end` is the verdict that the claim has in the short run.
+    pub fn new(claim: Claim, at_the_end: String, until: SimTime) -> Self {
+        TooShort { claim, reason: format!("the run ends too early to tell. So far: {at_the_end}"), until }
+    }
+}
+
+impl RunDetails {
+    /// Returns why a claim is not judged, if the run was too short for it.
+    pub(crate) fn excuse(&self, claim: &Claim) -> Option<String> {
+        self.too_short.iter().find(|found| found.claim == *claim).map(|found| found.reason.clone())
+    }
 }
 
 /// Returns the details of a run. One that was not simulated has the defaults.

@@ -3,12 +3,14 @@
 //! A property without evidence is neither kept nor violated. Its row in the table says what counts as one observation, and which facts a
 //! protocol must declare for there to be any.
 
+mod defaults;
 mod end;
 mod miss;
 mod omissions;
 mod operations;
 mod states;
 
+pub use defaults::{Applicable, applicable_properties};
 pub use end::{TRUE_FROM_START, deciding_event, is_true_from_start};
 pub use miss::{Miss, doubt, is_momentary, lack, miss};
 
@@ -134,6 +136,10 @@ impl Judge {
     }
 
     fn find(&self, claim: &Claim, end: SimTime) -> Finding {
+        if let Some(reason) = crate::run_details(self).excuse(claim) {
+            return Finding::undecided(reason);
+        }
+
         match claim {
             Claim::Holds(property) => self.find_property(*property),
             Claim::Violated(property) => self.find_property(*property).negated(),

@@ -1,6 +1,7 @@
 //! The run that the user selected, ready to be opened: a scenario's, or the one in a trace or in the log of a service.
 
 pub mod changes;
+mod early_end;
 pub mod logged;
 pub mod recorded;
 mod story;

@@ -5,7 +5,7 @@ use crate::prepared_run::PreparedRun;
 use crate::prepared_run::recorded::RecordedTrace;
 use pessimist_check::{Measures, Meter, Question, Ruling, Verdict};
 use pessimist_explain::{Posed, Printed, headed};
-use pessimist_explore::{Purpose, first_violation};
+use pessimist_explore::{Purpose, first_violation, is_only_too_short};
 use pessimist_maelstrom::Settings;
 use pessimist_node::ProgramFailure;
 use pessimist_report::story::{RunSource, TerminalStory};
@@ -39,6 +39,10 @@ impl PreparedRun {
         if let Some(panic) = opened.session.panic() {
             return Err(self.panicked(opened, panic));
         }
+        if is_only_too_short(&self.scenario, &opened.judge, opened.session.end()) {
+            return Ok(Exit::Undecided);
+        }
+
         let is_met = match self.record() {
             None => Purpose::Run.failure(&self.scenario, opened).is_none(),
             // A trace keeps the verdicts with which it was recorded.
@@ -72,7 +76,8 @@ impl PreparedRun {
     pub fn story_with_notes(&self, opened: &RecordedRun, verbose: bool, is_narrated: bool) -> Vec<String> {
         let notes = self.notes(opened);
         if is_narrated {
-            return [notes, self.terminal_story(opened).narrated(&self.rulings(opened), verbose)].concat();
+            let story = self.terminal_story(opened).narrated(&self.rulings(opened), verbose);
+            return [notes, story, self.too_short_note(opened)].concat();
         }
         let head = if self.log().is_some() || self.record().is_none() { "NOTES  " } else { "RECORDED  " };
         let width = COLUMNS - head.len();
@@ -85,7 +90,9 @@ impl PreparedRun {
     /// Returns the story, with the reports of violations at the end of its body. If the user is being asked, `answered` has the questions
     /// with the answers so far.
     pub fn story(&self, opened: &RecordedRun, verbose: bool, answered: Option<&[Posed]>) -> Printed {
-        self.terminal_story(opened).printed(&self.rulings(opened), verbose, answered)
+        let mut story = self.terminal_story(opened).printed(&self.rulings(opened), verbose, answered);
+        story.body.extend(self.too_short_note(opened));
+        story
     }
 
     /// Describes the first violation of a run. `has_file`: the scenario is in a file, so a command can show the violation.

@@ -1,11 +1,15 @@
 //! Decides whether a run has failed, and how. Runs, sweeps, hunts, shrinking and tests ask here, each with its [`Purpose`].
 //! Searches and proofs judge states instead.
 
+mod checked;
 mod grounds;
 mod lines;
+mod too_short;
 
+pub use checked::without_expectations;
 pub use grounds::{Grounds, leader_note, missed_plot, test_notes, waiting_faults};
 pub use lines::{Unjudged, broken_expectation, broken_promise, failure_of, unjudged};
+pub use too_short::{Repeatable, is_excused, is_only_too_short, needed_end};
 
 use grounds::unelected;
 use pessimist_check::{

@@ -6,7 +6,8 @@
 //!
 //! A seed that gives an expectation nothing to judge is listed among the failing ones, with [`Unjudged`] lines instead of a failure, so
 //! that the files have one format for both. Such seeds fail the sweep only if every seed gave the same expectation nothing to judge.
-//! A seed whose run is stopped because it might never end is listed too. It fails only if it has violated safety by then.
+//! A seed whose run is stopped because it might never end is listed too. It fails only if it has violated safety by then. So is a
+//! seed whose run was too short for an expectation.
 
 mod file;
 pub(crate) mod mark;
@@ -20,13 +21,13 @@ pub use file::{Header, Recording, Refused, merge, read};
 pub use tally::Tally;
 
 use crate::coverage::Reached;
-use crate::failure::failure_of;
+use crate::failure::{Repeatable, failure_of, is_excused, needed_end};
 use crate::first_failure::judge_in_turns;
 use crate::parallel::in_parallel;
 use crate::{Purpose, Unjudged, is_endless};
 use pessimist_check::Feature;
 use pessimist_kernel::StopReason;
-use pessimist_node::{SimTime, SortedMap};
+use pessimist_node::{SimSpan, SimTime, SortedMap};
 use pessimist_scenario::{CheckedRun, Failure, Runner, Scenario};
 use rayon::ThreadPool;
 use std::ops::Range;
@@ -49,6 +50,9 @@ const HOPELESS_SEEDS: u64 = 8;
 
 /// The beginning of the text of a seed whose run was stopped.
 const STOPPED: &str = "STOPPED ";
+
+/// The beginning of the text of a seed whose run was too short for an expectation.
+const TOO_SHORT: &str = "TOO SHORT";
 
 /// The seeds to run, and whether to measure coverage.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -111,10 +115,15 @@ impl Failing {
         self.what.lines().map(Unjudged::read).collect::<Option<_>>().unwrap_or_default()
     }
 
-    /// Returns whether the run has no verdict, because it was stopped.
+    /// Returns whether the run has no verdict, because it was stopped or was too short.
     pub fn is_stopped(&self) -> bool {
-        self.what.starts_with(STOPPED)
+        self.what.starts_with(STOPPED) || is_too_short(self)
     }
+}
+
+/// Returns whether a seed's run was too short for an expectation.
+pub fn is_too_short(seed: &Failing) -> bool {
+    seed.what.starts_with(TOO_SHORT)
 }
 
 /// A block of seeds after all of them have run.
@@ -262,7 +271,13 @@ pub fn sweep_noting(
             true => pool.install(|| runs_in_turns(scenario, runner, &seeds, ask)),
             false => in_parallel(Some(pool), seeds.len(), &|index| {
                 let seed = seeds[index];
-                ask().then(|| Ok(run(scenario, seed, asked.coverage, run_seed(runner, seed, asked.coverage)?)))
+                ask().then(|| {
+                    Ok(run(
+                        Repeatable { scenario, runner, seed },
+                        asked.coverage,
+                        run_seed(runner, seed, asked.coverage)?,
+                    ))
+                })
             }),
         };
         let mut runs = runs.into_iter().map_while(|run| run).inspect(|run| run.iter().for_each(|run| tally.add(run)));
@@ -312,13 +327,15 @@ fn runs_in_turns(
     let runs: Vec<OnceLock<Result<Run, Trouble>>> = seeds.iter().map(|_| OnceLock::new()).collect();
     judge_in_turns(runner, seeds.len() as u64, &|number| seeds[number as usize], &|number, judged| {
         let index = number as usize;
-        let result = || Ok(run(scenario, seeds[index], false, ending(judged.map(|judged| (judged, Vec::new())))?));
+        let seed = Repeatable { scenario, runner, seed: seeds[index] };
+        let result = || Ok(run(seed, false, ending(judged.map(|judged| (judged, Vec::new())))?));
         !ask() || runs[index].get_or_init(result).is_err()
     });
     runs.into_iter().map(OnceLock::into_inner).collect()
 }
 
-fn run(scenario: &Scenario, seed: u64, coverage: bool, ending: Ending) -> Run {
+fn run(repeatable: Repeatable<'_>, coverage: bool, ending: Ending) -> Run {
+    let Repeatable { scenario, seed, .. } = repeatable;
     let mut reached = coverage.then(Reached::default);
     let mut outcomes = Vec::new();
     let mut stop = None;
@@ -327,16 +344,35 @@ fn run(scenario: &Scenario, seed: u64, coverage: bool, ending: Ending) -> Run {
             stop = Some((judged.over, judged.end));
             (judged.events, Some(describe_stopped(scenario, &judged)), tally::Notes::from_run(scenario, &judged))
         }
-        Ending::Finished(judged, features) => {
+        Ending::Finished(mut judged, features) => {
             if let Some(reached) = &mut reached {
                 reached.add(seed, &features);
             }
             outcomes = tally::outcomes_of(scenario, &judged);
-            (judged.events, failure_of(scenario, &judged), tally::Notes::from_run(scenario, &judged))
+            let notes = tally::Notes::from_run(scenario, &judged);
+            (judged.events, describe_failure(repeatable, &mut judged), notes)
         }
         Ending::Panicked(failure) => (0, Some(failure), tally::Notes::default()),
     };
     Run { seed, stop, events, failure, notes, outcomes, reached }
+}
+
+/// Describes the failure of a run that has ended, or says that it was only too short.
+fn describe_failure(repeatable: Repeatable<'_>, run: &mut CheckedRun) -> Option<String> {
+    let scenario = repeatable.scenario;
+    let failure = failure_of(scenario, run)?;
+
+    repeatable.excuse_early_end(&mut run.judge, run.over, run.end);
+    let Some(until) = needed_end(&run.judge) else { return Some(failure) };
+
+    // The first failure may be excused, and a later one real.
+    let real = Purpose::Sweep.failure_unless(scenario, &run.judge, run.end, &mut |index| {
+        is_excused(&run.judge, &scenario.expect[index].claim)
+    });
+    Some(match real {
+        Some(real) => real.describe(scenario, run),
+        None => format!("{TOO_SHORT}: the expectations are met if the run goes on calmly until {}", SimSpan(until.0)),
+    })
 }
 
 /// Describes the failure that a stopped run had already, or else the stop.

@@ -46,6 +46,10 @@ pub fn occurrences<N: Node>(world: &World<N>) -> impl Iterator<Item = Occurrence
 impl<N: Node> World<N> {
     /// Applies a rule: clients receive operations, people are asked a question, or a fault happens.
     pub(crate) fn apply_rule<S: Sink<N>>(&mut self, firing: Firing, sink: &mut S) {
+        if self.environment.is_silenced(firing.rule) {
+            return;
+        }
+
         let plan = self.environment.plan.clone();
         let rule = firing.rule;
         let action = &plan.rules[rule].action;

@@ -1,6 +1,7 @@
 //! Rules during a run: when they apply, which nodes and links they affect, and what they do.
 
 pub mod actions;
+pub mod calm;
 pub mod faults;
 pub mod in_force;
 pub mod selection;

@@ -131,7 +131,7 @@ impl Environment {
 
     /// Handles the end of a repeating rule's gap, and starts the next gap. Returns whether the rule applies at once.
     pub fn again(&mut self, rule: RuleId) -> bool {
-        if self.stopped_rules.contains(&rule) {
+        if self.stopped_rules.contains(&rule) || self.is_silenced(rule) {
             return false;
         }
         self.rules[rule].matched += 1;
@@ -209,7 +209,7 @@ impl Environment {
         for rule in waiting {
             match &self.plan.clone().rules[rule].action {
                 Action::Message(action) => {
-                    if self.counts(rule) {
+                    if !self.is_silenced(rule) && self.counts(rule) {
                         faults.push((rule, action.clone()));
                     }
                 }

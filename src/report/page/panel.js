@@ -8,7 +8,7 @@ const { button, html } = Pessimist;
 /** Options with more letters than this get a line each. */
 const SHORT_OPTION = 14;
 /** @type {Record<string, string>} */
-const SIGNS = { held: '✓', shown: '✓', broken: '✕', note: 'Note:', lesson: 'What this shows:' };
+const SIGNS = { held: '✓', shown: '✓', broken: '✕', unjudged: 'Not judged:', note: 'Note:', lesson: 'What this shows:' };
 
 return class Panel {
   /** @param {Player} player */

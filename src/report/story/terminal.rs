@@ -3,7 +3,7 @@
 use super::StoryParts;
 use super::setting::{in_words, own_introduction};
 use super::stamps::stamped_events;
-use super::verdicts::{affirmed, is_only_plot, judgements, lesson, own_tests, remarks, shown_violations, unjudged};
+use super::verdicts::{affirmed, caveats, judgements, lesson, own_tests, remarks, shown_violations, unjudged};
 use crate::commands::{RunCommand, ScenarioCommand, with_variant};
 use pessimist_check::{Claim, Judge, Measure, Property, Question, Ruling, Skip, Verdict, Violation};
 use pessimist_explain::{Glyphs, Posed, Printed, Report, RunIndex};
@@ -166,20 +166,21 @@ impl TerminalStory<'_> {
         if findings.intro.is_none() && !verbose {
             findings.verdicts.extend(own_tests(scenario, rulings));
         }
-        let mut of_protocol = rulings.to_vec();
-        of_protocol.retain(|(_, verdict)| !is_only_plot(scenario, &verdict.claim));
-        findings.unjudged = unjudged(&of_protocol);
+        findings.unjudged = unjudged(scenario, rulings);
         findings.notes = remarks(scenario, rulings);
+        if self.source == RunSource::Scenario && opened.session.panic().is_none() {
+            findings.notes.extend(caveats(scenario, &opened.judge));
+        }
         findings.notes.extend(self.runner.and_then(|runner| exclusion_note(scenario, runner)));
         findings.notes.extend(leap_note(scenario, &opened.judge));
         if is_regression_test(scenario) {
             findings.notes.extend(regression_note(scenario, &opened.judge));
-        } else if self.source == RunSource::Scenario && !is_changed(scenario) {
+        } else if self.source == RunSource::Scenario && !is_changed(scenario) && opened.session.panic().is_none() {
             findings.notes.extend(skip_notes(scenario, &opened.judge, |_| true));
             findings.notes.extend(leader_note(scenario, &opened.judge));
             findings.notes.extend(unchecked_note(scenario).filter(|_| findings.intro.is_none() || verbose));
         } else {
-            // A change by hand, or an early end, can be the reason that a fault is still waiting.
+            // A change by hand, an error in the protocol, or an early end can be the reason that a fault is still waiting.
             let was_due = |skip: Skip| skip.found_no_node() || matches!(skip, Skip::NoEffect(_));
             findings.notes.extend(skip_notes(scenario, &opened.judge, was_due));
         }

@@ -4,12 +4,12 @@
 mod tests;
 
 use pessimist_check::{
-    Claim, Judge, Miss, Property, Ruling, State, Verdict, Violation, condition_of, is_momentary, miss,
+    Claim, Judge, Miss, Property, Ruling, State, Verdict, Violation, condition_of, is_momentary, miss, run_details,
 };
 use pessimist_explain::{Breach, Judgement, Standing, Subject, distinct};
-use pessimist_explore::unexpected;
-use pessimist_node::{Cluster, EventId, leader_words, words_of};
-use pessimist_scenario::{Expectation, RecordedRun, Scenario, is_changed, is_plot};
+use pessimist_explore::{unexpected, without_expectations};
+use pessimist_node::{Cluster, EventId, SimSpan, leader_words, words_of};
+use pessimist_scenario::{Expectation, RecordedRun, Scenario, is_changed, is_logged, is_plot};
 use pessimist_trace::{count_of, listed};
 
 const MISSED_PLOT: &str = "this run differs from the one that the introduction describes, so the lesson is left out";
@@ -182,8 +182,24 @@ pub fn own_tests(scenario: &Scenario, rulings: &[(Ruling, Verdict)]) -> Option<J
 pub fn lesson(scenario: &Scenario, opened: &RecordedRun, rulings: &[(Ruling, Verdict)]) -> Option<String> {
     let is_met = rulings.iter().all(|(ruling, _)| *ruling == Ruling::Held)
         && unexpected(scenario, &opened.judge).next().is_none()
+        && run_details(&opened.judge).planned_failure_ends.is_none()
         && opened.session.panic().is_none();
     pessimist_scenario::lesson(scenario).filter(|_| is_met).map(str::to_owned)
+}
+
+/// Returns the notes that limit the verdicts: the scenario expects nothing, or its planned failure is only a matter of time.
+pub fn caveats(scenario: &Scenario, judge: &Judge) -> Vec<String> {
+    let passes = run_details(judge).planned_failure_ends.map(|until| {
+        let until = SimSpan(until.0);
+        format!("TOO SHORT: this failure is gone if the run goes on calmly until {until}, so the lesson is left out")
+    });
+
+    // A violation shows by itself that something was checked. A log and a lesson have their own words.
+    let is_quiet = unexpected(scenario, judge).next().is_none();
+    let is_own = !is_logged(scenario) && pessimist_scenario::intro(scenario).is_none() && !is_changed(scenario);
+    let unchecked = (is_quiet && is_own).then(|| without_expectations(scenario, judge)).flatten();
+
+    passes.into_iter().chain(unchecked).collect()
 }
 
 /// Returns whether a violation is two leaders at once, and the scenario expects that. An old leader may go on until it hears of the new one.
@@ -217,10 +233,11 @@ fn kept_parts(property: Property, opened: &RecordedRun, verbose: bool) -> Vec<Ju
     all
 }
 
-/// Returns the expectations that are neither met nor broken, each with the reason.
-pub fn unjudged(rulings: &[(Ruling, Verdict)]) -> Vec<String> {
+/// Returns the expectations that are neither met nor broken, each with the reason. Those that only describe the plot are left out.
+pub fn unjudged(scenario: &Scenario, rulings: &[(Ruling, Verdict)]) -> Vec<String> {
     let unjudged = rulings.iter().filter(|(ruling, _)| !matches!(ruling, Ruling::Held | Ruling::Broken));
     unjudged
+        .filter(|(_, verdict)| !is_only_plot(scenario, &verdict.claim))
         .map(|(_, verdict)| match verdict.claim {
             Claim::Holds(property) | Claim::Violated(property) => format!("{property}: {}", verdict.text),
             _ => verdict.text.clone(),

@@ -10,6 +10,7 @@ mod course_words;
 mod differences;
 #[cfg(unix)]
 mod downloads;
+mod early_ends;
 mod faults;
 mod files;
 #[cfg(unix)]

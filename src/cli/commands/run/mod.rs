@@ -15,6 +15,7 @@ use crate::prepared_run::changes::{Changed, RunWithHistory, changed, early_end, 
 use clap::{Args, ValueEnum};
 use export::{export, export_edn, refuse_from_without_picture};
 use pessimist_explain::headed;
+use pessimist_explore::needed_end;
 use pessimist_node::{SimSpan, SimTime};
 use pessimist_report::diff::comparison_lines;
 use pessimist_scenario::{library, unused_words};
@@ -106,7 +107,7 @@ pub fn run(invocation: &Invocation, run: &Run) -> Result<Exit, CliError> {
 /// Runs the scenario and prints the requested format.
 fn print_run(invocation: &Invocation, prepared: &PreparedRun, run: &Run) -> Result<Exit, CliError> {
     let out = run.out.as_deref();
-    let opened = match run.format {
+    let mut opened = match run.format {
         Format::Story => return print_story(invocation, prepared, run),
         Format::Log => write_to(&invocation.inputs, out, |out| {
             prepared.open(Lines::Log(Digest::default(), Box::new(out.clone())))
@@ -118,11 +119,14 @@ fn print_run(invocation: &Invocation, prepared: &PreparedRun, run: &Run) -> Resu
             opened
         }
         Format::Shiviz | Format::Mermaid | Format::Svg | Format::Html | Format::Perfetto => {
-            let mut opened = prepared.open_with_digest()?;
+            let mut opened = prepared.open_and_check_length(Lines::Digest(Digest::default()))?;
             export(invocation, run, prepared, &mut opened)?;
             opened
         }
     };
+    if matches!(run.format, Format::Log | Format::Jsonl | Format::Edn) {
+        prepared.check_length(&mut opened);
+    }
     if prepared.log().is_some() {
         prepared.note_record(&opened);
     }
@@ -131,7 +135,7 @@ fn print_run(invocation: &Invocation, prepared: &PreparedRun, run: &Run) -> Resu
 
 fn print_story(invocation: &Invocation, prepared: &PreparedRun, run: &Run) -> Result<Exit, CliError> {
     // The program ends after the story, so freeing a long trace would only cost time.
-    let opened = ManuallyDrop::new(prepared.open_with_digest()?);
+    let opened = ManuallyDrop::new(prepared.open_and_check_length(Lines::Digest(Digest::default()))?);
     let is_interactive = run.out.is_none() && std::io::stdin().is_terminal() && std::io::stdout().is_terminal();
     if is_interactive && prepared.log().is_none() && !run.no_ask && !run.narrate {
         print_and_ask(prepared, &opened, run.verbose)?;
@@ -149,6 +153,7 @@ fn print_story(invocation: &Invocation, prepared: &PreparedRun, run: &Run) -> Re
 fn print_changed(invocation: &Invocation, changed: Changed, run: &Run) -> Result<Exit, CliError> {
     let Changed { prepared, without, entries, words } = changed;
     let mut with = RunWithHistory::record(prepared)?;
+    with.prepared.check_length(&mut with.opened);
     let mut lines: Vec<String> =
         words.iter().flat_map(|words| headed("BUT  ", wrap(words, COLUMNS - 5, COLUMNS - 5))).collect();
     lines.push(String::new());
@@ -156,7 +161,10 @@ fn print_changed(invocation: &Invocation, changed: Changed, run: &Run) -> Result
     let story = with.prepared.story(&with.opened, run.verbose, None);
     lines.extend(story.head.into_iter().chain(story.body));
     let exit = with.prepared.exit(&with.opened)?;
-    if let Some(note) = early_end(invocation, &without, &mut with) {
+    // If the run was too short for an expectation, the story has said so already.
+    if needed_end(&with.opened.judge).is_none()
+        && let Some(note) = early_end(invocation, &without, &mut with)
+    {
         lines.extend(note.into_iter().chain([String::new()]));
     }
     lines.push("Random decisions are unchanged: what differs below follows from the change.".to_owned());

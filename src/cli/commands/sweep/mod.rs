@@ -16,8 +16,11 @@ use clap::Args;
 use mark::MarkedCode;
 use pessimist_explore::coverage::Reached;
 use pessimist_explore::sweep;
-use pessimist_explore::sweep::{Asked, Block, Ended, Failing, Gap, Header, Part, Recording, Swept, Tally};
-use pessimist_scenario::{Runner, Scenario, exclusion_note, unchecked_note};
+use pessimist_explore::sweep::{
+    Asked, Block, Ended, Failing, Gap, Header, Part, Recording, Swept, Tally, is_too_short,
+};
+use pessimist_explore::without_expectations;
+use pessimist_scenario::{Runner, Scenario, exclusion_note, is_plot, unchecked_note};
 use pessimist_trace::layout::GLUE;
 use pessimist_trace::{count_of, hung, plain};
 use rayon::ThreadPool;
@@ -114,6 +117,9 @@ pub fn sweep(invocation: &Invocation, sweep: &Sweep) -> Result<Exit, CliError> {
     let in_file = sweep.out.is_some();
     let report = SweepReport { printer: &invocation.printer, header: &header, swept: &swept, in_file, doubt };
     report.print(sweep.format)?;
+    if ended != Ended::Interrupted {
+        message!("{}", hung("CHECKED  ", &plain(&checked(prepared, asked.seeds.start))).join("\n"));
+    }
     print_outcomes(&tally);
     for note in tally.notes().into_iter().chain(unchecked_note(&scenario)) {
         message!("{}", hung("note: ", &plain(&note)).join("\n"));
@@ -129,6 +135,22 @@ pub fn sweep(invocation: &Invocation, sweep: &Sweep) -> Result<Exit, CliError> {
         return Err(CliError::interrupted(&format!("{how_far}\nRESUME  {resume}")));
     }
     Ok(report.exit())
+}
+
+/// Says what each seed was checked for. If the scenario expects nothing, the run of `seed` shows which properties apply.
+fn checked((scenario, runner): (&Scenario, &dyn Runner), seed: u64) -> String {
+    let required = scenario.expect.iter().filter(|expectation| !is_plot(scenario, &expectation.claim));
+    let texts: Vec<&str> = required.map(|expectation| expectation.text.as_str()).collect();
+
+    if !texts.is_empty() {
+        return texts.join(", ");
+    }
+    if !scenario.expect.is_empty() {
+        return "nothing: all expectations are in Plot(..), and a missed plot is no failure".to_owned();
+    }
+
+    let defaults = runner.judge(seed).ok().and_then(|run| without_expectations(scenario, &run.judge));
+    defaults.unwrap_or_else(|| "the scenario expects nothing".to_owned())
 }
 
 /// Prints the outcomes on standard error, because standard output must be the same for a sweep that is resumed or merged.
@@ -298,7 +320,10 @@ impl SweepReport<'_> {
             print(&format!("NOTHING TO JUDGE {which}  {claim}: {why}\n  {}", self.command(first)))?;
         }
         let failed = failing.len() as u64;
-        let others = [(unjudged, "with nothing to judge"), (stopped, "stopped")].into_iter().filter(|it| it.0 > 0);
+        let too_short = self.swept.stopped().filter(|seed| is_too_short(seed)).count() as u64;
+        let others =
+            [(unjudged, "with nothing to judge"), (stopped - too_short, "stopped"), (too_short, "too short")];
+        let others = others.into_iter().filter(|it| it.0 > 0);
         let apart: String = others.map(|(count, what)| format!(", {count} {what}")).collect();
         let ([start, end], part, met) = (self.seeds(), self.header.asked().part, seeds - failed - unjudged - stopped);
         let part = if part == Part::WHOLE { String::new() } else { format!(", part {part}") };

@@ -28,7 +28,7 @@ interface Film {
   cuts: [time: number, links: Link[]][];
   scenes: FilmScene[];
   questions: FilmQuestion[];
-  verdicts: [standing: 'held' | 'shown' | 'broken' | 'lesson', text: string][];
+  verdicts: [standing: 'held' | 'shown' | 'broken' | 'unjudged' | 'note' | 'lesson', text: string][];
   broken: FilmBroken[];
   alarms: { time: number; until: number; name: string; nodes: number[] }[];
 }

@@ -1,0 +1,29 @@
+//! Says what a run or a sweep has checked, so that "nothing is broken" cannot be mistaken for more.
+
+use pessimist_check::{Applicable, Judge, Property, applicable_properties};
+use pessimist_scenario::Scenario;
+use pessimist_trace::listed;
+
+/// Maximum number of properties that are suggested. Our choice: one line.
+const MOST_SUGGESTED: usize = 3;
+
+/// Says what is checked in a scenario that expects nothing, and what it could expect. `judge` has seen one of its runs.
+pub fn without_expectations(scenario: &Scenario, judge: &Judge) -> Option<String> {
+    if !scenario.expect.is_empty() {
+        return None;
+    }
+
+    let Applicable { checked, unchecked } = applicable_properties(judge);
+    let names: Vec<String> = checked.iter().map(Property::to_string).collect();
+    let done = match names.is_empty() {
+        true => "so nothing was checked".to_owned(),
+        false => format!("so Pessimist has checked only {}", listed(&names)),
+    };
+
+    let claims: Vec<String> = unchecked.iter().take(MOST_SUGGESTED).map(|it| format!("Holds({it})")).collect();
+    let advice = match claims.is_empty() {
+        true => "`pessimist help properties` lists what the field expect can check".to_owned(),
+        false => format!("To check more, add for example  expect: [{}]", claims.join(", ")),
+    };
+    Some(format!("the scenario expects nothing, {done}. {advice}"))
+}

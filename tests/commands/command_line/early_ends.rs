@@ -1,0 +1,85 @@
+//! A run that ends too early is not judged, and a run without expectations says what it has checked.
+
+use pessimist_testing::{Folder, assert_has};
+
+/// Returns a folder with `it.ron`: a broadcast of which c gets its copy after 160 ms, in a run of 100 ms.
+fn far_member(fields: &str) -> Folder {
+    let folder = Folder::new(&format!("early end {}", pessimist::node::digest(&fields)));
+    let scenario = format!(
+        r#"Scenario(title: "Far", protocol: CausalBroadcast(), cluster: {{"member": ["a", "b", "c"]}}, until: "100ms",
+        network: (delay: "3ms", links: [(from: "a", to: "c", delay: "150ms")]), {fields})"#
+    );
+    folder.write("it.ron", &scenario);
+    folder
+}
+
+const ONE_BROADCAST: &str = r#"workload: [(at: "10ms", by: "a", op: Broadcast("hello"))]"#;
+const VALIDITY: &str = "expect: [Holds(BroadcastValidity)]";
+
+/// Runs a command, and returns its output on one line.
+fn output(folder: &Folder, status: i32, command: &str) -> String {
+    let printed = folder.expect(status, &Vec::from_iter(command.split(' ')));
+    Vec::from_iter(printed.split_whitespace()).join(" ")
+}
+
+#[test]
+fn a_message_in_flight_at_the_end_is_no_failure() {
+    let folder = far_member(&format!("{ONE_BROADCAST}, {VALIDITY}"));
+
+    let story = output(&folder, 4, "run it.ron");
+    assert_has(&story, &["NOT JUDGED BroadcastValidity", "TOO SHORT", "run it.ron --seed 0 --until 160ms"]);
+    assert!(!story.contains("BROKEN"), "{story}");
+    assert_has(&output(&folder, 0, "run it.ron --seed 0 --until 160ms"), &["held BroadcastValidity"]);
+
+    assert_has(&output(&folder, 4, "sweep it.ron --seeds 0..2"), &["0 not, 2 too short"]);
+    assert_has(&output(&folder, 4, "run it.ron --format html"), &["unjudged", "ends too early to tell"]);
+}
+
+#[test]
+fn a_message_that_never_arrives_is_a_failure() {
+    let cut = r#"faults: [(at: "0s", do: Isolate("c"))]"#;
+    let folder = far_member(&format!("{ONE_BROADCAST}, {cut}, {VALIDITY}"));
+
+    assert_has(&output(&folder, 1, "run it.ron"), &["BROKEN BroadcastValidity"]);
+    assert_has(&output(&folder, 1, "sweep it.ron --seeds 0..2"), &["2 not"]);
+}
+
+#[test]
+fn a_later_fault_cannot_excuse_a_failure() {
+    // The crash would leave no correct node that lacks the message.
+    let faults = r#"faults: [(at: "0s", do: Isolate("c")), (every: "150ms", do: Crash("c"))]"#;
+    let folder = far_member(&format!("{ONE_BROADCAST}, {faults}, {VALIDITY}"));
+
+    assert_has(&output(&folder, 1, "run it.ron"), &["BROKEN BroadcastValidity"]);
+}
+
+#[test]
+fn a_real_failure_counts_beside_an_early_end() {
+    let folder = far_member(&format!("{ONE_BROADCAST}, expect: [Holds(BroadcastValidity), AtMost(Sent, 0)]"));
+
+    assert_has(&output(&folder, 1, "run it.ron"), &["NOT JUDGED BroadcastValidity"]);
+    assert_has(&output(&folder, 1, "sweep it.ron --seeds 0..2"), &["MISSED AtMost(Sent, 0)"]);
+}
+
+#[test]
+fn a_workload_that_never_stops_is_named() {
+    let folder = far_member(&format!(r#"workload: [(every: "30ms", by: "a", op: Broadcast(Fresh))], {VALIDITY}"#));
+    assert_has(&output(&folder, 4, "run it.ron"), &[r#"write until: "100ms" in each entry that repeats"#]);
+}
+
+#[test]
+fn a_lesson_about_a_failure_that_passes_is_left_out() {
+    let lesson = r#"lesson: "c is lost for ever.", expect: [Violated(BroadcastValidity)]"#;
+    let story = output(&far_member(&format!("{ONE_BROADCAST}, {lesson}")), 0, "run it.ron");
+
+    assert_has(&story, &["TOO SHORT"]);
+    assert!(!story.contains("lost for ever"), "{story}");
+}
+
+#[test]
+fn a_scenario_without_expectations_says_what_was_checked() {
+    let folder = far_member(ONE_BROADCAST);
+    for command in ["run it.ron", "sweep it.ron --seeds 0..2"] {
+        assert_has(&output(&folder, 0, command), &["the scenario expects nothing", "Holds(BroadcastValidity)"]);
+    }
+}
