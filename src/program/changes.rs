@@ -157,23 +157,24 @@ impl Reader<'_> {
             }
             (Form::List, Some(Data::List(list)), [kept, more]) => self.continued(list, kept, more).map(Data::List),
             (Form::Set, Some(Data::Set(set)), [removed, added]) => {
-                let mut set = SortedSet::clone(set);
-                self.all(removed.items()?)?.iter().for_each(|item| _ = set.remove(item));
+                let set = set_without(set, self.all(removed.items()?)?);
                 let expected = set.len() + added.items()?.len();
-                set.extend(self.all(added.items()?)?);
+                let set = extended(set, self.all(added.items()?)?);
                 none_merged(added.items()?.iter(), set.len() < expected)?;
                 self.copied += set.len();
                 Ok(Data::Set(Arc::new(set)))
             }
             (Form::Map, Some(Data::Map(map)), [removed, entries]) => {
-                let mut map = SortedMap::clone(map);
-                self.all(removed.items()?)?.iter().for_each(|key| _ = map.remove(key));
+                let map = map_without(map, self.all(removed.items()?)?);
+                let mut added = Vec::new();
                 for entry in entries.items()? {
                     let [key, value, ..] = entry.items()? else { return entry.refuse("a key and its value") };
                     let key = self.data(key)?;
                     let value = self.changed(value, map.get(&key))?;
-                    map.insert(key, value);
+                    added.push((key, value));
                 }
+
+                let map = extended(map, added);
                 self.copied += 2 * map.len();
                 Ok(Data::Map(Arc::new(map)))
             }
@@ -188,6 +189,41 @@ impl Reader<'_> {
         self.copied += CHUNK;
         Ok(list.continued(kept as usize, self.all(more.items()?)?))
     }
+}
+
+/// Maximum number of items that are added or removed one at a time: our choice. Each of them moves all later items, so with many the
+/// time would grow with the square of the size.
+const FEW: usize = 16;
+
+fn set_without(set: &SortedSet<Data>, removed: Vec<Data>) -> SortedSet<Data> {
+    let mut set = set.clone();
+    if removed.len() <= FEW {
+        removed.iter().for_each(|item| _ = set.remove(item));
+    } else {
+        let removed = SortedSet::from_iter(removed);
+        set.retain(|item| !removed.contains(item));
+    }
+    set
+}
+
+fn map_without(map: &SortedMap<Data, Data>, removed: Vec<Data>) -> SortedMap<Data, Data> {
+    let mut map = map.clone();
+    if removed.len() <= FEW {
+        removed.iter().for_each(|key| _ = map.remove(key));
+    } else {
+        let removed = SortedSet::from_iter(removed);
+        map.retain(|key, _| !removed.contains(key));
+    }
+    map
+}
+
+/// Adds items to a set, or entries to a map, where they replace those with the same keys.
+fn extended<T, C: Extend<T> + FromIterator<T> + IntoIterator<Item = T>>(mut collection: C, added: Vec<T>) -> C {
+    if added.len() > FEW {
+        return collection.into_iter().chain(added).collect();
+    }
+    collection.extend(added);
+    collection
 }
 
 fn is_empty_list(value: &Value) -> bool {
