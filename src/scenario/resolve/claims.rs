@@ -3,8 +3,8 @@
 use super::names::{Names, keys};
 use crate::language::schema::At;
 use crate::text::diagnostic::{Checked, Mistake, Span};
-use crate::text::syntax::Node;
-use pessimist_check::{self as check, COUNTED, Claim, Invariant, State, condition_of, is_end};
+use crate::text::syntax::{Body, Kind, Node};
+use pessimist_check::{self as check, COUNTED, Claim, Invariant, Property, State, condition_of, is_end};
 use pessimist_condition::{
     self as condition, Condition, Problem, ROLES, also_as_formula, formula_of, is_function, parse_as_formula,
     parse_as_function,
@@ -76,25 +76,93 @@ pub fn check_condition(names: &Names, root: &Node, within: &Span, text: &str) ->
             .unknown
             .as_ref()
             .is_some_and(|(name, known)| crate::nearest(name, known.iter().map(String::as_str)).is_some());
-        if is_misspelt { mistake } else { mistake.note(FUNCTIONS) }
+        if is_misspelt {
+            return mistake;
+        }
+
+        let Some(span) = joined_name(names, text).filter(|span| span.start <= problem.span.start) else {
+            return mistake.note(FUNCTIONS);
+        };
+        let message = format!("expected a comparison, found only the name {:?}", &text[span.clone()]);
+        let label = "the name of a function stands alone".to_owned();
+        let problem = Problem { message, span, label, ..Problem::default() };
+        underlined(&problem, text, placed(root, within, text).span).note(JOINED_FUNCTIONS)
     })
+}
+
+/// Finds a name that could be that of a function, in a text such as `a and b`, `not a` or `a()`.
+fn joined_name(names: &Names, text: &str) -> Option<Span> {
+    let is_known = |name: &str| {
+        names.cluster.find(name).is_some()
+            || names.keys.iter().flatten().any(|key| key == name)
+            || COUNTED.iter().any(|measure| measure.name() == name)
+    };
+
+    let words: Vec<&str> = text.split_whitespace().collect();
+    let operands = words.split(|word| ["and", "or", "not", "&&", "||"].contains(&word.trim_start_matches('(')));
+    let single_words = operands.filter(|operand| operand.len() == 1).map(|operand| operand[0]);
+    let mut bare_words = single_words.map(|word| word.trim_matches(['(', ')', '!']));
+    let name = bare_words.find(|name| parse_as_function(name).is_some() && !is_known(name))?;
+
+    // The name is a slice of the text.
+    let start = name.as_ptr().addr() - text.as_ptr().addr();
+    Some(start..start + name.len())
+}
+
+const JOINED_FUNCTIONS: &str = "to check two functions, write  Always(\"one\"), Always(\"other\"). For `or` and `not`, write a function that calls them";
+
+/// Adds the cure to a mistake in `Holds(..)`, if that has the name of a function or a condition in the place of a property.
+pub fn with_cure_for_holds(root: &Node, mistake: Box<Mistake>) -> Box<Mistake> {
+    let argument = mistake.span.as_ref().and_then(|span| argument_of_holds(root, span));
+    let text = match argument.map(|argument| &argument.kind) {
+        Some(Kind::Word(word, None)) if word.starts_with(char::is_lowercase) => word,
+        Some(Kind::Text(text)) if Property::ALL.iter().all(|property| property.name() != text) => text,
+        _ => return mistake,
+    };
+
+    let cure = format!("for a function or a condition, write Always({text:?})");
+    match crate::nearest(text, Property::ALL.iter().map(|property| property.name())) {
+        Some(property) => mistake.label(format!("nearest: {property}")).note(cure),
+        None => mistake.label(cure).accepted("").note("Holds takes a built-in property, such as Holds(Linearizable)"),
+    }
+}
+
+/// Returns the argument of a `Holds` that begins where the span does.
+fn argument_of_holds<'a>(node: &'a Node, span: &Span) -> Option<&'a Node> {
+    let children: Vec<&Node> = match &node.kind {
+        Kind::Word(word, Some(Body::Values(values))) if word == "Holds" => {
+            return values.first().filter(|value| value.head().start == span.start);
+        }
+        Kind::Word(_, Some(Body::Values(values))) | Kind::Record(Body::Values(values)) | Kind::List(values) => {
+            values.iter().collect()
+        }
+        _ => node.fields().iter().map(|field| &field.value).collect(),
+    };
+    children.into_iter().find_map(|child| argument_of_holds(child, span))
 }
 
 const FUNCTIONS: &str = "a function can state any condition. Mark it with @condition, and write only its name: see  pessimist help invariants";
 
-/// Rejects a condition that names a function which the protocol does not have.
+/// Rejects a condition that names a function which the protocol does not have, or has twice.
 pub fn check_functions<'a>(
     root: &Node,
     used: impl Iterator<Item = &'a Arc<Condition>>,
     known: &[&str],
 ) -> Checked<()> {
+    let count = |name: &str| known.iter().filter(|known| **known == name).count();
     let mut names = used.filter(|condition| is_function(condition)).map(|condition| condition.text());
-    let Some(name) = names.find(|name| !known.contains(name)) else { return Ok(()) };
+    let Some(name) = names.find(|name| count(name) != 1) else { return Ok(()) };
 
     let span = ["expect", "explore", "ask"].iter().find_map(|field| root.field(field)?.value.find_text(name));
+    let span = span.unwrap_or_else(|| root.head());
+    if count(name) > 1 {
+        let mistake = Mistake::says(format!("expected one function called {name:?}, found {}", count(name)));
+        return Err(mistake.at(span).note("only one of them would be checked: give each its own name"));
+    }
+
     let mistake =
         Mistake::says(format!("expected a comparison, or the name of a function of the protocol, found {name:?}"));
-    Err(mistake.at(span.unwrap_or_else(|| root.head())).one_of(name, known.iter().copied()).note(FUNCTIONS))
+    Err(mistake.at(span).one_of(name, known.iter().copied()).note(FUNCTIONS))
 }
 
 /// Parses a condition. `n1.NAME` makes it a formula about a field of a state, unless the name is a key or nearly one.

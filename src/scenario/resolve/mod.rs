@@ -59,7 +59,7 @@ pub struct Resolved {
 
 /// Resolves a whole scenario after its variant was applied.
 pub fn resolve(root: &Node) -> Checked<Resolved> {
-    let (file, later) = file::read(root)?;
+    let (file, later) = file::read(root).map_err(|mistake| claims::with_cure_for_holds(root, mistake))?;
     let cluster = cluster(&file)?;
     let cluster = with_words(&cluster, own_words::resolve(&cluster, &later.words)?);
     let mut names = Names { cluster, rules: vec![], topology: Topology::default(), keys: None };
