@@ -42,6 +42,8 @@ impl Process {
         // Python orders sets by this number. With different numbers, a step that depends on the order has different results.
         command.env("PYTHONHASHSEED", if duty == Duty::Step { "0" } else { "1" });
         command.env("PYTHONUTF8", "1").env("PYTHONDONTWRITEBYTECODE", "1");
+        // With this variable, Python would skip each `assert`, and a condition would always hold.
+        command.env_remove("PYTHONOPTIMIZE");
         // By this, a library knows that no test of the student has loaded it.
         command.env("PESSIMIST_STARTED", "1");
         in_own_group(&mut command).stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
