@@ -31,14 +31,21 @@ pub struct Step {
     pub state: Record,
     pub badge: Badge,
     pub effects: Vec<Effect<ProgramNode>>,
+    pub caveat: Caveat,
 }
+
+/// The program's words for a difference between its state and the copy that the next step gets, such as the order of a dict.
+pub type Caveat = Option<Arc<str>>;
+
+/// Maximum number of characters in a caveat: our choice.
+const LONGEST_CAVEAT: usize = 300;
 
 /// The parts of an instance's earlier answers. Most effects and many states have occurred before, although their step is new.
 #[derive(Default)]
 pub struct Parts {
     tuples: Tuples,
     effects: Known<Effect<ProgramNode>>,
-    states: Known<(Record, Badge)>,
+    states: Known<(Record, Badge, Caveat)>,
     logs: Logs,
 }
 
@@ -114,7 +121,7 @@ struct Reader<'a> {
     question: &'a Question<'a>,
     values: value::Reader<'a>,
     effects: &'a mut Known<Effect<ProgramNode>>,
-    states: &'a mut Known<(Record, Badge)>,
+    states: &'a mut Known<(Record, Badge, Caveat)>,
 }
 
 const EFFECTS: &str = "send timer cancel write sync fact note reply redirect return refuse give_up";
@@ -137,18 +144,18 @@ impl Reader<'_> {
                 Some(_) => answer.refuse("one request for the clock"),
             };
         }
-        let (state, badge) = self.shared_state(answer)?;
+        let (state, badge, caveat) = self.shared_state(answer)?;
         let listed = answer.get("do").map_or(Ok(&[][..]), Value::items)?;
         let mut effects = Vec::with_capacity(listed.len());
         for effect in listed {
             let in_effect = |why| format!("{why}\n  in {}", cut(&effect.to_json().to_string(), 100));
             effects.push(self.shared_effect(effect).map_err(in_effect)?);
         }
-        Ok(Answer::Done(Arc::new(Step { state, badge, effects })))
+        Ok(Answer::Done(Arc::new(Step { state, badge, effects, caveat })))
     }
 
     /// Reads the new state, unless it is known.
-    fn shared_state(&mut self, answer: &Value) -> Read<(Record, Badge)> {
+    fn shared_state(&mut self, answer: &Value) -> Read<(Record, Badge, Caveat)> {
         let opcodes = if let Some(Value::Bytes(opcodes)) = answer.get(frame::OPCODES) { *opcodes } else { &[] };
         if let Some(known) = self.states.get(opcodes) {
             return Ok(known.clone());
@@ -157,7 +164,8 @@ impl Reader<'_> {
             return answer.refuse(r#"an answer such as {"state":{"term":1},"do":[]}"#);
         };
         let state = self.state(answer.get("kind").map_or(Ok("State"), Value::text)?, fields)?;
-        let read = (state.clone(), self.badge(&state));
+        let caveat = answer.get("caveat").and_then(|text| text.text().ok());
+        let read = (state.clone(), self.badge(&state), caveat.map(|text| cut(text, LONGEST_CAVEAT).into()));
         if !fields.has_changes() {
             self.states.keep(opcodes, &read);
         }

@@ -1,18 +1,25 @@
 //! The conditions that a program states as functions. A call is a question like that for a step, so it is remembered and batched too.
 
-use crate::answer::Answer;
+use crate::answer::{Answer, Step};
 use crate::data::{Data, Read};
 use crate::json;
 use crate::node::{Context, ProgramNode};
 use crate::question::{Input, Question};
 use crate::record::{Names, Record};
 use crate::settings::Config;
+use crate::text::cut;
 use pessimist_node::{Cluster, ConditionFunction, Effect, Fact, FunctionResult, GlobalState, NodeId};
 use serde_json::Value as Json;
 use std::sync::Arc;
 
 const ONLY_LOOKS: &str =
     "a condition only looks at states: it cannot send, write, set a timer, choose, or read a clock";
+
+/// Maximum number of characters in the words of an assertion, and in the printed lines beside them. Our choice: a few lines.
+const LONGEST_WORDS: usize = 300;
+
+/// Maximum number of printed lines that are shown with a false condition: our choice.
+const LAST_NOTES: usize = 6;
 
 pub struct DeclaredCondition {
     name: &'static str,
@@ -72,23 +79,55 @@ fn ask(name: &'static str, config: &Config, state: &GlobalState<'_, ProgramNode>
         clock: None,
         lane: 0,
     };
-    result_in(&config.program.0.answer(&question), cluster)
+    let result = result_in(&config.program.0.answer(&question), cluster);
+
+    let caveat = state.nodes.values().find_map(|node| node.context().caveat.as_ref());
+    match (result, caveat) {
+        (FunctionResult::False(words), Some(caveat)) => {
+            FunctionResult::False(with_line(&words, &format!("note: {caveat}")))
+        }
+        (result, _) => result,
+    }
 }
 
 fn result_in(answer: &Answer, cluster: &Cluster) -> FunctionResult {
     let is_note = |effect: &Effect<ProgramNode>| matches!(effect, Effect::Observe(Fact::Note(_)));
-    let result = match answer {
+    let step = match answer {
         Answer::Failed(fault) => return FunctionResult::Failed(fault.text.clone()),
-        Answer::Done(step) if step.effects.iter().all(is_note) => &step.state,
+        Answer::Done(step) if step.effects.iter().all(is_note) => step,
         _ => return FunctionResult::Failed(ONLY_LOOKS.to_owned()),
     };
 
-    match (result.field("holds"), result.field("words").map(|words| words.with_names(cluster))) {
-        (Some(Data::Bool(true)), _) => FunctionResult::True,
-        (Some(Data::Bool(false)), Some(Data::Text(words))) => FunctionResult::False(words.to_string()),
-        (Some(Data::Bool(false)), _) => FunctionResult::False(String::new()),
+    match step.state.field("holds") {
+        Some(Data::Bool(true)) => FunctionResult::True,
+        Some(Data::Bool(false)) => FunctionResult::False(words_of_failure(step, cluster)),
         _ => FunctionResult::Failed(r#"expected an answer such as {"state":{"holds":true}}"#.to_owned()),
     }
+}
+
+/// Returns the words of the failed assertion, and the last lines that the function has printed.
+fn words_of_failure(step: &Step, cluster: &Cluster) -> String {
+    let words = match step.state.field("words").map(|words| words.with_names(cluster)) {
+        Some(Data::Text(words)) => cut(&words, LONGEST_WORDS),
+        _ => String::new(),
+    };
+
+    let notes = step.effects.iter().filter_map(|effect| match effect {
+        Effect::Observe(Fact::Note(text)) => Some(text.to_string()),
+        _ => None,
+    });
+    let notes: Vec<String> = notes.collect();
+    if notes.is_empty() {
+        return words;
+    }
+
+    let skipped = notes.len().saturating_sub(LAST_NOTES);
+    let heading = if skipped > 0 { "the last lines that it printed" } else { "it printed" };
+    with_line(&words, &format!("{heading}: {}", cut(&notes[skipped..].join("\n"), LONGEST_WORDS)))
+}
+
+fn with_line(text: &str, line: &str) -> String {
+    if text.is_empty() { line.to_owned() } else { format!("{text}\n{line}") }
 }
 
 /// Returns whether two answers make a condition false. Their words may differ: a loop over a set can meet any offender first.

@@ -7,7 +7,7 @@ use pessimist_node::{ConditionFunction, EventId, FunctionResult, GlobalState, No
 use pessimist_trace::{cut, plain};
 use std::sync::Arc;
 
-/// Maximum number of characters in the words of an assertion. Our choice: a few lines.
+/// Maximum number of characters in the words of a panic. Our choice: a few lines.
 const LONGEST_WORDS: usize = 300;
 
 pub fn function_called<N: Node>(config: &N::Config, name: &str) -> Option<ConditionFunction<N>> {
@@ -18,7 +18,8 @@ pub fn function_called<N: Node>(config: &N::Config, name: &str) -> Option<Condit
 pub fn call<N: Node>(condition: &ConditionFunction<N>, state: &GlobalState<'_, N>) -> FunctionResult {
     caught(|| (condition.function)(state)).unwrap_or_else(|failure| {
         let words = if let Failure::Panicked(text) = failure { text } else { failure.to_string() };
-        FunctionResult::False(words + &last_location().map_or(String::new(), |place| format!(" ({place})")))
+        let place = last_location().map_or(String::new(), |place| format!(" ({place})"));
+        FunctionResult::False(cut(&on_one_line(&(words + &place)), LONGEST_WORDS, ".."))
     })
 }
 
@@ -66,7 +67,7 @@ impl FollowedFunction {
         let event = EventId(world.events() - 1);
         let (holds, words) = match call(&function, &state) {
             FunctionResult::True => (Some(true), String::new()),
-            FunctionResult::False(words) => (Some(false), cut(&on_one_line(&words), LONGEST_WORDS, "..")),
+            FunctionResult::False(words) => (Some(false), on_one_line(&words)),
             FunctionResult::Failed(mistake) => {
                 self.mistake = Some(format!("the function fails at {event}: {}", on_one_line(&mistake)));
                 return;
