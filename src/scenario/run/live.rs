@@ -1,7 +1,7 @@
 //! Runs that go on piece by piece: between two pieces, another run takes its turn, or a test looks at the run and adds to it.
 
 use super::formulas::{NameCheck, Observer};
-use super::prepared::{Beside, Witness, concluded};
+use super::prepared::{Beside, Witness, concluded, note_idle_handlers};
 use super::runner::{CheckedRun, Failure, caught};
 use super::turns::{Resume, is_round_over};
 use pessimist_check::{Judge, set_observed};
@@ -117,7 +117,10 @@ impl<N: Node> Stepper<N> {
 
 impl Watchers {
     fn fork(&self) -> Watchers {
-        Watchers { witness: (self.witness.0.clone(), Beside::Nobody), formulas: self.formulas.clone() }
+        let (judge, beside) = &self.witness;
+        let beside =
+            if let Beside::Handlers(idle) = beside { Beside::Handlers(idle.clone()) } else { Beside::Nobody };
+        Watchers { witness: (judge.clone(), beside), formulas: self.formulas.clone() }
     }
 
     fn conclude<N: Node>(
@@ -131,6 +134,7 @@ impl Watchers {
             observer.look(world, config);
             set_observed(&mut witness.0, observer.results(&names, world, config));
         }
+        note_idle_handlers(&mut witness);
         let (over, end, events) = concluded(world, config, over, &mut witness)?;
         Ok(CheckedRun { judge: witness.0, over, end, events })
     }

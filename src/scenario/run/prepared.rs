@@ -38,6 +38,8 @@ struct Prepared<N: Node> {
     claims: Claims,
     names: NameCheck,
     exclusions: Vec<Exclusion>,
+    /// Whether judged and steered runs note the handlers that they never call.
+    notes_handlers: bool,
 }
 
 /// The parts of a scenario's claims that observers must know before a run.
@@ -130,6 +132,7 @@ pub(super) fn runner_with<N: Node>(
         claims,
         names,
         exclusions: Vec::new(),
+        notes_handlers: false,
     })
 }
 
@@ -148,7 +151,17 @@ pub fn erased(
     let turns = turns.map(|turns| (turns, config.clone()));
     let mut names = NameCheck::new(messages.clone());
     names.only_fields = claims.is_regression_test;
-    Box::new(Prepared::<Erased> { plan, config, messages, quick, turns, claims, names, exclusions })
+    Box::new(Prepared::<Erased> {
+        plan,
+        config,
+        messages,
+        quick,
+        turns,
+        claims,
+        names,
+        exclusions,
+        notes_handlers: false,
+    })
 }
 
 /// The observers of a run: always a judge, and sometimes a second one. One type covers all cases, so that the code of
@@ -160,6 +173,17 @@ pub enum Beside {
     Meter(Meter),
     Traffic(Traffic),
     Coverage(Box<(Coverage, Handlers)>),
+    Handlers(Handlers),
+}
+
+/// Tells the judge which handlers a run has never called, if its second observer has looked for them.
+pub(super) fn note_idle_handlers((judge, beside): &mut Witness) {
+    let idle = match beside {
+        Beside::Coverage(coverage) => &coverage.1,
+        Beside::Handlers(handlers) => handlers,
+        Beside::Nobody | Beside::Meter(_) | Beside::Traffic(_) => return,
+    };
+    run_details_mut(judge).idle_handlers = Some(idle.names());
 }
 
 impl<N: Node> Sink<N> for Beside {
@@ -169,6 +193,7 @@ impl<N: Node> Sink<N> for Beside {
             Beside::Meter(meter) => meter.event(event),
             Beside::Traffic(traffic) => traffic.event(event),
             Beside::Coverage(coverage) => coverage.as_mut().event(event),
+            Beside::Handlers(handlers) => handlers.event(event),
         }
     }
 }
@@ -193,6 +218,25 @@ impl<N: Node> Prepared<N> {
         (if self.claims.measures_bytes { judge.measuring_bytes() } else { judge }, beside)
     }
 
+    /// Returns the witness of a run that is only judged.
+    fn witness(&self) -> Witness {
+        self.watch(if self.notes_handlers { Beside::Handlers(self.claims.handlers.clone()) } else { Beside::Nobody })
+    }
+
+    fn with_plan(&self, plan: Plan) -> Self {
+        Prepared {
+            plan,
+            config: self.config.clone(),
+            messages: self.messages.clone(),
+            quick: self.quick.clone(),
+            turns: self.turns.clone(),
+            claims: self.claims.clone(),
+            names: self.names.clone(),
+            exclusions: self.exclusions.clone(),
+            notes_handlers: self.notes_handlers,
+        }
+    }
+
     /// Returns an observer for the formulas in claims; `None` if there are none.
     fn observer(&self) -> Option<Observer> {
         let formulas: Vec<_> = self.claims.conditions.iter().filter_map(|it| formula_of(it)).cloned().collect();
@@ -202,7 +246,7 @@ impl<N: Node> Prepared<N> {
     }
 
     fn watchers(&self) -> Watchers {
-        Watchers { witness: self.watch(Beside::Nobody), formulas: self.observer().map(|it| (it, self.names.clone())) }
+        Watchers { witness: self.witness(), formulas: self.observer().map(|it| (it, self.names.clone())) }
     }
 
     fn has_formulas(&self) -> bool {
@@ -278,6 +322,8 @@ impl<N: Node> Prepared<N> {
                 None => ended::<N>(self.plan(seed), &self.config, &mut watch)?,
             }
         };
+        note_idle_handlers(&mut watch);
+
         let (judge, beside) = watch;
         Ok((CheckedRun { judge, over, end, events }, beside))
     }
@@ -302,7 +348,7 @@ impl<N: Node> Runner for Prepared<N> {
             let over = stepper.run(|| false)?.expect("the run does not pause");
             return stepper.conclude(over);
         }
-        Ok(self.watched(seed, self.watch(Beside::Nobody))?.0)
+        Ok(self.watched(seed, self.witness())?.0)
     }
 
     fn begin(&self, seed: u64) -> Option<Resume> {
@@ -359,20 +405,23 @@ impl<N: Node> Runner for Prepared<N> {
         &self.exclusions
     }
 
+    fn unused_conditions(&self) -> Vec<&'static str> {
+        let Claims { conditions, invariants, goals, .. } = &self.claims;
+        let used = conditions.iter().chain(invariants).chain(goals.iter().map(|(_, goal)| goal));
+        let used: Vec<&str> = used.map(|condition| condition.text().trim()).collect();
+
+        let functions = N::conditions(&self.config);
+        functions.iter().map(|function| function.name).filter(|name| !used.contains(name)).collect()
+    }
+
+    fn noting_handlers(&self) -> Option<Box<dyn Runner>> {
+        Some(Box::new(Prepared::<N> { notes_handlers: true, ..self.with_plan(self.plan.clone()) }))
+    }
+
     fn replanned(&self, plan: Plan) -> Box<dyn Runner> {
         // The registry may have added the protocol's own words, which the plan of a scenario lacks.
         let plan = Plan { cluster: with_words(&plan.cluster, words_of(&self.plan.cluster).clone()), ..plan };
-        let (config, messages, quick) = (self.config.clone(), self.messages.clone(), self.quick.clone());
-        Box::new(Prepared::<N> {
-            plan,
-            config,
-            messages,
-            quick,
-            turns: self.turns.clone(),
-            claims: self.claims.clone(),
-            names: self.names.clone(),
-            exclusions: self.exclusions.clone(),
-        })
+        Box::new(self.with_plan(plan))
     }
 
     fn script(&self, seed: u64) -> Result<Script, Failure> {
@@ -414,11 +463,9 @@ impl<N: Node> Runner for Prepared<N> {
 
     fn cover(&self, seed: u64) -> Result<(CheckedRun, Vec<Feature>), Failure> {
         let coverage = (Coverage::new(self.plan.cluster.clone()), self.claims.handlers.clone());
-        let (mut judged, beside) = self.watched(seed, self.watch(Beside::Coverage(Box::new(coverage))))?;
+        let (judged, beside) = self.watched(seed, self.watch(Beside::Coverage(Box::new(coverage))))?;
         let Beside::Coverage(coverage) = beside else { unreachable!("the observer that was passed in is returned") };
-        let (coverage, idle) = *coverage;
-        run_details_mut(&mut judged.judge).idle_handlers = Some(idle.names());
-        Ok((judged, coverage.features()))
+        Ok((judged, coverage.0.features()))
     }
 
     fn messages(&self) -> Vec<&'static str> {

@@ -82,6 +82,19 @@ pub trait Runner: Send + Sync {
         &[]
     }
 
+    /// Returns the names of the protocol's condition functions that the scenario does not use.
+    #[doc(hidden)]
+    fn unused_conditions(&self) -> Vec<&'static str> {
+        Vec::new()
+    }
+
+    /// Returns a runner whose judged and steered runs also note the handlers that they never call, as [`Runner::cover`] does.
+    /// Runners of earlier releases have none.
+    #[doc(hidden)]
+    fn noting_handlers(&self) -> Option<Box<dyn Runner>> {
+        None
+    }
+
     /// Returns a runner for the same protocol and configuration with another plan.
     fn replanned(&self, plan: Plan) -> Box<dyn Runner>;
 
