@@ -1,7 +1,9 @@
-//! The features that many runs have reached together, and the number of runs since the last new one.
+//! The features that many runs have reached together, and the number of runs since the last new one. Also the handlers that
+//! none of them has called.
 
-use pessimist_check::Feature;
+use pessimist_check::{Feature, Judge, run_details};
 use pessimist_node::SortedMap;
+use std::sync::Mutex;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Reached {
@@ -53,6 +55,23 @@ impl Reached {
     ) -> Self {
         let once = once.into_iter().map(|(feature, seed)| (feature, Some(seed)));
         Reached { features: once.chain(often.into_iter().map(|feature| (feature, None))).collect() }
+    }
+}
+
+/// The handlers that no run so far has called. Threads share it, and the order of their runs does not matter.
+#[derive(Debug, Default)]
+pub(crate) struct IdleHandlers(Mutex<Option<Vec<String>>>);
+
+impl IdleHandlers {
+    /// Removes the handlers that a run has called. Ignores a run that has not noted them.
+    pub fn add(&self, judge: &Judge) {
+        let Some(idle) = &run_details(judge).idle_handlers else { return };
+        let mut so_far = self.0.lock().expect("no judge panics");
+        so_far.get_or_insert_with(|| idle.clone()).retain(|name| idle.contains(name));
+    }
+
+    pub fn names(&self) -> Vec<String> {
+        self.0.lock().expect("no judge panics").clone().unwrap_or_default()
     }
 }
 

@@ -5,6 +5,7 @@ use super::model::{ANY, Model, link};
 use super::plan::{Decision, Plan, Planned};
 use super::workload::{awaits_condition, is_open_ended};
 use super::{Counterexample, Draws};
+use crate::coverage::IdleHandlers;
 use crate::failure::{Purpose, is_endless};
 use crate::shrink::{Goal, Keep, counted_events};
 use pessimist_check::Ruling;
@@ -34,6 +35,8 @@ pub struct Confirmation<'a> {
     pub registry: &'a Registry,
     pub scenario: &'a Scenario,
     pub model: &'a Arc<Model>,
+    /// A calm end goes on after the scenario's time, so it may call handlers that no other run calls.
+    pub idle_handlers: &'a IdleHandlers,
 }
 
 impl Confirmation<'_> {
@@ -83,8 +86,11 @@ impl Confirmation<'_> {
             plan.scenario(self.scenario).and_then(|scenario| Ok((self.registry.prepare(&scenario)?, scenario)));
         // A calm end can exceed the longest time that a scenario may have.
         let Ok((runner, scenario)) = prepared else { return (0, None) };
+        let runner = runner.noting_handlers().unwrap_or(runner);
+
         let (events, failure) = match runner.judge(plan.seed) {
             Ok(run) => {
+                self.idle_handlers.add(&run.judge);
                 let purpose = if is_endless(run.over) { Purpose::Unfinished } else { purpose };
                 let failure = purpose.failure_unless(&scenario, &run.judge, run.end, is_excused);
                 let told = failure.map(|it| (it.goal(&scenario, &run.judge), it.headline(&scenario, &run)));
@@ -109,6 +115,11 @@ impl Confirmation<'_> {
     /// Repeats a walk as a scenario.
     pub fn repeat(&self, walked: &Walked) -> (u64, Option<Find>) {
         self.with_end(walked, &[Planned::Stop(walked.end)])
+    }
+
+    /// Returns the plan whose run is this walk.
+    pub fn plan_of_walk(&self, walked: &Walked) -> Plan {
+        self.plan(walked, &walked.notes.decisions(walked.end), &[Planned::Stop(walked.end)])
     }
 
     /// Continues a walk without further faults. It gets more time than its scenario has only if it needs that.

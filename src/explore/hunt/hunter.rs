@@ -8,10 +8,12 @@ use super::archive::Archive;
 use super::calm_ends::{Account, CalmEnds, Rest};
 use super::find::{Confirmation, Find};
 use super::generation::{Generation, Start, Walked};
+use super::goals::Goals;
 use super::model::Model;
 use super::plan::{Plan, Planned, SEEDS, is_checked, with_ending_calls};
 use super::workload::can_end_early;
 use super::{Draws, GENERATION, Hunt, HuntDetails, Hunted, Tuning};
+use crate::coverage::IdleHandlers;
 use crate::failure::{Grounds, Purpose, is_endless, leader_note};
 use crate::first_failure::judge_in_turns;
 use crate::shrink::{Keep, counted_events};
@@ -53,7 +55,12 @@ pub fn hunt_with_tuning(
     let at_end = checked.iter().map(|index| &scenario.expect[*index].claim);
     let at_end: Vec<&Claim> = at_end.filter(|claim| !Purpose::Unfinished.checks(claim)).collect();
 
-    let confirmation = Confirmation { registry, scenario, model: &model };
+    let bare_runner = bare_runner.noting_handlers().unwrap_or(bare_runner);
+    let noting_runner = runner.noting_handlers();
+    let runner = noting_runner.as_deref().unwrap_or(runner);
+    let idle_handlers = IdleHandlers::default();
+
+    let confirmation = Confirmation { registry, scenario, model: &model, idle_handlers: &idle_handlers };
     let tuning = Tuning { ends_workload: tuning.ends_workload && can_end_early(&confirmation), ..tuning };
     let mut hunter = Hunter {
         calm_ends: CalmEnds::new(at_end, tuning),
@@ -67,6 +74,7 @@ pub fn hunt_with_tuning(
         draws: Draws::seed_from_u64(hunt.seed),
         archive: Arc::new(Archive::new(hunt.seed)),
         grounds: Mutex::new(Grounds::new(scenario, Purpose::Hunt)),
+        goals: Goals::from_scenario(scenario),
         spent: Spent::default(),
         hunted: Hunted::default(),
         details: HuntDetails { unchecked, ..HuntDetails::default() },
@@ -80,7 +88,7 @@ pub fn hunt_with_tuning(
         }
     }
 
-    let Hunter { mut hunted, mut details, grounds, archive, .. } = hunter;
+    let Hunter { mut hunted, mut details, grounds, goals, archive, .. } = hunter;
     // To free the states takes a tenth of a short hunt, so the result does not wait for that. Without threads, this drops the closure.
     _ = std::thread::Builder::new().spawn(move || drop(archive));
 
@@ -88,6 +96,9 @@ pub fn hunt_with_tuning(
     if hunted.found.is_none() {
         details.unjudged = grounds.lock().expect("no judge panics").unjudged().to_vec();
         details.unjudged.retain(|index| checked.contains(index));
+        details.judged = checked.into_iter().filter(|index| !details.unjudged.contains(index)).collect();
+        details.idle_handlers = idle_handlers.names();
+        details.unreached_goals = goals.unreached;
     }
     Ok((hunted, details))
 }
@@ -105,6 +116,7 @@ struct Hunter<'a> {
     draws: Draws,
     archive: Arc<Archive>,
     grounds: Mutex<Grounds>,
+    goals: Goals,
     spent: Spent,
     hunted: Hunted,
     details: HuntDetails,
@@ -162,6 +174,9 @@ impl Hunter<'_> {
             self.spent.seeds += events.max(1);
             let is_stuck = judged.missed.iter().any(|it| matches!(it, Account::Missed(_)));
             let fails = self.count(judged, events)?;
+            if !fails {
+                self.look_for_goals(|_| Plan { seed: first + number, faults: Vec::new() });
+            }
             if fails || is_stuck {
                 let faults = if fails { Vec::new() } else { vec![Planned::Calm(scenario.plan.until)] };
                 self.spent.seeds += self.keep(self.confirmation.run(Plan { seed: first + number, faults }));
@@ -184,6 +199,9 @@ impl Hunter<'_> {
             let missed = std::mem::take(&mut judged.missed);
             let fails = self.count(judged, walked.events)?;
             self.learn(&mut walked);
+            if !fails {
+                self.look_for_goals(|confirmation| confirmation.plan_of_walk(&walked));
+            }
             if fails {
                 self.keep(self.confirmation.repeat(&walked));
             } else if let Some(account) = self.calm_ends.account_for(&missed, self.spent.walks) {
@@ -273,11 +291,20 @@ impl Hunter<'_> {
         }
     }
 
+    /// Looks for the goals of `sometimes` in the run of a plan, if that run belongs to the sample.
+    fn look_for_goals(&mut self, plan: impl FnOnce(&Confirmation<'_>) -> Plan) {
+        if self.goals.want_a_run(self.hunted.events) && !self.is_over() {
+            let Confirmation { registry, scenario, .. } = self.confirmation;
+            self.goals.examine(registry, scenario, &plan(&self.confirmation));
+        }
+    }
+
     fn judge(&self, scenario: &Scenario, result: Result<CheckedRun, Failure>) -> Judged {
         let trouble = match result {
             Ok(run) if is_endless(run.over) => Trouble::Endless(run.over, run.end),
             Ok(run) => {
                 self.grounds.lock().expect("no judge panics").add(scenario, &run);
+                self.confirmation.idle_handlers.add(&run.judge);
                 let fails = Purpose::Unfinished.failure(scenario, &run).is_some();
                 let missed = self.calm_ends.missed(&run);
                 return Judged { fails, missed, leader_note: leader_note(scenario, &run.judge), trouble: None };

@@ -9,6 +9,7 @@
 //! | `hunter`, `generation` | the shares of walks, of walks with a calm end, and of the scenario's own runs |
 //! | `calm_ends` | the claims that only the end of a run can break |
 //! | `workload` | the early end of the clients' operations |
+//! | `goals` | the sample of runs in which the goals of `sometimes` are judged |
 //! | `tuning` | the switches for the benchmark |
 //! | `plan`, `find` | a walk as an ordinary scenario |
 //!
@@ -20,6 +21,7 @@ mod calm_ends;
 mod filter;
 mod find;
 mod generation;
+mod goals;
 mod history;
 mod hunter;
 mod model;
@@ -36,6 +38,7 @@ mod workload;
 mod tests;
 
 pub use find::Find;
+pub use goals::UnreachedGoal;
 pub use hunter::hunt_with_tuning;
 pub(crate) use plan::with_calm_end;
 pub use plan::{Draws, Plan, succeeding_calls};
@@ -91,6 +94,11 @@ pub struct HuntDetails {
     /// The indexes of the expectations that the hunt does not check, and of the others that no run has judged.
     pub unchecked: Vec<usize>,
     pub unjudged: Vec<usize>,
+    /// The indexes of the expectations that some run has judged. Like the next two lists, it is empty if a failure has ended the hunt.
+    pub judged: Vec<usize>,
+    /// The messages and timers whose handlers never ran, such as `message Grant`.
+    pub idle_handlers: Vec<String>,
+    pub unreached_goals: Vec<UnreachedGoal>,
     /// The note about the first leader without a majority.
     pub leader_note: Option<String>,
 }

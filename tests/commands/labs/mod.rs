@@ -14,6 +14,7 @@ mod failures;
 #[cfg(unix)]
 mod grading;
 mod hunts;
+mod hunts_without_a_find;
 #[cfg(unix)]
 mod laptops;
 mod marks;

@@ -1,5 +1,7 @@
 //! `hunt`: finds a run that breaks a property within a scenario's fault model, and shrinks it.
 
+mod exercised;
+
 use super::shrink::extent;
 use crate::arguments::Plain;
 use crate::error::{CliError, Exit};
@@ -11,6 +13,7 @@ use crate::output::{message, print};
 use crate::prepared_run::PreparedRun;
 use crate::progress::{Progress, interrupted, interruptible, pool};
 use clap::Args;
+use exercised::Exercised;
 use pessimist_check::{Claim, State, TRUE_FROM_START, condition_of, has_failed_function, is_true_from_start};
 use pessimist_explain::{UNCHECKED_HEAD, UNJUDGED_HEAD, headed};
 use pessimist_explore::Purpose;
@@ -111,8 +114,18 @@ pub fn hunt(invocation: &Invocation, hunt: &Hunt, test: &TestOption) -> Result<E
     if find.is_none() && !hunted.is_interrupted {
         notes.extend(weak_claims(&scenario, &*runner, &details.unchecked));
     }
-    let report =
-        HuntReport { invocation, scenario: &scenario, hunt, hunted: &hunted, details, shrunk, notes, sought };
+    let exercised = Exercised::from_hunt(&scenario, &*runner, &details);
+    let report = HuntReport {
+        invocation,
+        scenario: &scenario,
+        hunt,
+        hunted: &hunted,
+        details,
+        exercised,
+        shrunk,
+        notes,
+        sought,
+    };
     match hunt.format {
         Plain::Json => print(&report.json().to_string())?,
         Plain::Text => print(&report.text(test)?.join("\n"))?,
@@ -231,6 +244,7 @@ struct HuntReport<'a> {
     hunt: &'a Hunt,
     hunted: &'a Hunted,
     details: HuntDetails,
+    exercised: Exercised,
     shrunk: Option<Shrunk>,
     notes: Vec<String>,
     /// The expected violations that the hunt has looked for.
@@ -273,6 +287,7 @@ impl HuntReport<'_> {
             "nothing: no checked expectation was broken. This is evidence, not proof."
         };
         let mut lines = hung("FOUND  ", verdict);
+        lines.extend(self.exercised.checks());
 
         for claim in self.unjudged() {
             lines.extend(hung(UNJUDGED_HEAD, &format!("{claim}: no run gave a verdict; `run` says why")));
@@ -291,6 +306,8 @@ impl HuntReport<'_> {
             let why = "a correct protocol can miss this if faults or messages come at other times; use `sweep`";
             lines.extend(hung(UNCHECKED_HEAD, &format!("{unchecked}: {why}")));
         }
+        lines.extend(self.exercised.gaps());
+
         let mut claims = self.details.unchecked.iter().map(|index| &self.scenario.expect[*index].claim);
         if claims.any(|claim| matches!(claim, Claim::Eventually { that: State::Meets(_), .. })) {
             lines.extend(hung("NOTE  ", CONDITION_ADVICE));
@@ -368,6 +385,7 @@ impl HuntReport<'_> {
             "events": events, "pool": pool, "features": features, "last_new": last_new, "found": found,
             "model": describe_model(self.scenario), "not_checked": self.unchecked(), "nothing_to_judge": self.unjudged(),
         });
+        self.exercised.add_to_json(&mut object);
         if !self.notes.is_empty() {
             object["notes"] = json!(self.notes);
         }
