@@ -23,7 +23,7 @@ pub const CHOICES: &[(&[Property], &str)] = &[
     (
         &[AcksDurable],
         "The leader of the last term must have each write at the end. If nobody leads, the most up-to-date log must. Without a log, a \
-        majority is enough, too. A crashed node has what is on its disk.",
+        majority is enough, too. If nodes tie, each must have it. A crashed node has what is on its disk.",
     ),
     (
         &[Linearizable, SequentiallyConsistent, CausallyConsistent],

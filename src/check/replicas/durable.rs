@@ -8,6 +8,9 @@
 //! - Otherwise the node whose log is the most up to date: its last entry has the highest term and, of those, the highest
 //!   index (Raft, §5.4.1). Nodes that declare no log are compared by the number of operations that they have applied.
 //!
+//! If several nodes tie, each of them could take over, so each is a survivor and must keep the operation. The names and the order of
+//! nodes never decide.
+//!
 //! An operation *survives* if the survivor has applied it, or if the survivor's log holds it and either some node has
 //! applied it or some node knew that index to be committed. An effect outside of the system survives in any case. If nobody
 //! leads and there is no log, no node's order decides, so a write also survives if a majority of its key's owners have applied it.
@@ -32,16 +35,17 @@ use crate::model::{Chain, Executed, Model};
 use crate::property::Property;
 use crate::violation::Violation;
 use pessimist_node::{NodeId, OperationId, SortedMap, SortedSet, leader_words};
-use std::cmp::Reverse;
+use std::rc::Rc;
 use std::sync::Arc;
 
-/// The node whose log decides for its group at the end.
+/// A node whose log decides for its group at the end.
 pub struct Survivor<'a> {
     pub node: NodeId,
+    group: usize,
     model: &'a Model,
     applied: SortedSet<OperationId>,
     /// The operations that each node of its group has applied; empty if the group has a leader or a log.
-    peers: SortedMap<NodeId, SortedSet<OperationId>>,
+    peers: Rc<SortedMap<NodeId, SortedSet<OperationId>>>,
 }
 
 impl Judge {
@@ -67,47 +71,70 @@ impl Judge {
         self.restarted.as_deref().unwrap_or(self)
     }
 
-    /// Returns the survivor of each group that applies operations; none if no node declares what it applies.
+    /// Returns the survivors, ordered by their groups; none if no node declares what it applies.
     pub(crate) fn survivors(&self) -> Vec<Survivor<'_>> {
         let judge = self.at_rest();
         let indexes = (0..judge.cluster.groups().len()).filter(|index| judge.history.applies[*index]);
-        indexes.filter_map(|index| judge.survivor(index)).collect()
+        indexes.flat_map(|index| judge.survivors_of_group(index)).collect()
     }
 
-    fn survivor(&self, group: usize) -> Option<Survivor<'_>> {
+    fn survivors_of_group(&self, group: usize) -> Vec<Survivor<'_>> {
         let members = &self.cluster.groups()[group].members;
-        let models = || members.iter().map(|id| (*id, &self.raft.models[id.index()]));
-        let latest = self.raft.latest_led_term(group);
-        let leads = |id: &NodeId| Some((self.raft.leads(*id)?.0, *id));
-        let leader = members.iter().filter_map(leads).max().filter(|(term, _)| Some(*term) >= latest);
-        let up_to_date = |(id, model): &(NodeId, &Model)| {
-            let last = model.log.last();
-            let executed = (model.executed.last(), model.executed.count());
-            (model.log.term_at(last), last, executed, Reverse(*id))
+        let model = |node: NodeId| &self.raft.models[node.index()];
+        let applied = |node: NodeId| model(node).executed.operations().collect();
+
+        let leaders = self.latest_leaders(group);
+        let has_leader = !leaders.is_empty();
+        let nodes = if has_leader { leaders } else { self.most_up_to_date(group) };
+
+        let has_log = nodes.iter().any(|node| model(*node).log.last() > 0);
+        let peers = members.iter().filter(|_| !has_leader && !has_log);
+        let peers: Rc<SortedMap<_, _>> = Rc::new(peers.map(|node| (*node, applied(*node))).collect());
+
+        let survivor =
+            |node| Survivor { node, group, model: model(node), applied: applied(node), peers: peers.clone() };
+        nodes.into_iter().map(survivor).collect()
+    }
+
+    /// Returns the nodes that still lead the latest term that any node of a group has led.
+    fn latest_leaders(&self, group: usize) -> Vec<NodeId> {
+        let members = self.cluster.groups()[group].members.iter().copied();
+        let led_term = |node: NodeId| Some(self.raft.leads(node)?.0);
+        let latest = members.clone().filter_map(led_term).max().max(self.raft.latest_led_term(group));
+
+        members.filter(|node| latest.is_some() && led_term(*node) == latest).collect()
+    }
+
+    /// Returns the nodes of a group that no other node is ahead of.
+    fn most_up_to_date(&self, group: usize) -> Vec<NodeId> {
+        let members = self.cluster.groups()[group].members.iter().copied();
+        let progress = |node: NodeId| {
+            let Model { log, executed, .. } = &self.raft.models[node.index()];
+            (log.term_at(log.last()), log.last(), executed.last(), executed.count())
         };
-        let node = leader.map(|(_, id)| id).or_else(|| models().max_by_key(up_to_date).map(|(id, _)| id))?;
-        let model = &self.raft.models[node.index()];
+        let furthest = members.clone().map(progress).max();
 
-        let peers = models().filter(|_| leader.is_none() && model.log.last() == 0);
-        let peers = peers.map(|(id, model)| (id, model.executed.operations().collect())).collect();
-
-        Some(Survivor { node, model, applied: model.executed.operations().collect(), peers })
+        members.filter(|node| Some(progress(*node)) == furthest).collect()
     }
 
     /// Returns whether an operation survives, as the module's documentation defines it.
     pub(crate) fn survives(&self, survivors: &[Survivor<'_>], operation: &OperationHistory) -> bool {
-        survivors.iter().any(|survivor| {
-            let in_log = operation.positions.iter().any(|&(index, digest)| {
-                let is_committed = operation.applied.is_some() || index <= self.history.committed;
-                is_committed && survivor.model.log.digest_at(index) == Some(digest)
-            });
-            let may_be_undeclared = operation.applied.is_none() && survivor.model.executed.has_undeclared;
-            in_log
-                || may_be_undeclared
-                || survivor.applied.contains(&operation.id)
+        by_group(survivors).any(|tied| {
+            tied.iter().all(|survivor| self.keeps(survivor, operation))
                 || self.consumption.effects.contains(operation.id)
-                || self.is_at_majority(survivor, operation)
+                || self.is_at_majority(&tied[0], operation)
         })
+    }
+
+    /// Returns whether one survivor has applied an operation, or will apply it from its log.
+    fn keeps(&self, survivor: &Survivor<'_>, operation: &OperationHistory) -> bool {
+        let in_log = operation.positions.iter().any(|&(index, digest)| {
+            let is_committed = operation.applied.is_some() || index <= self.history.committed;
+            is_committed && survivor.model.log.digest_at(index) == Some(digest)
+        });
+        let may_be_undeclared = operation.applied.is_none() && survivor.model.executed.has_undeclared;
+
+        in_log || may_be_undeclared || survivor.applied.contains(&operation.id)
     }
 
     fn is_at_majority(&self, survivor: &Survivor<'_>, operation: &OperationHistory) -> bool {
@@ -140,7 +167,9 @@ impl Judge {
         if let Some(applied) = first.applied {
             violation = violation.saw(format!("a node first applied it in {}", applied.event)).blame([applied.event]);
         }
-        for survivor in &survivors {
+
+        let lacking = by_group(&survivors).filter_map(|tied| tied.iter().find(|it| !self.keeps(it, first)));
+        for survivor in lacking {
             let leads = self.raft.leads(survivor.node);
             violation = violation.saw(self.tell_survivor(survivor)).blame(leads.map(|(_, since)| since.event));
         }
@@ -164,4 +193,9 @@ impl Judge {
             None => format!("nobody leads, and the disk of {name}, the most up to date, does not have it"),
         }
     }
+}
+
+/// Iterates over the survivors of each group. No slice is empty.
+fn by_group<'a, 'b>(survivors: &'a [Survivor<'b>]) -> impl Iterator<Item = &'a [Survivor<'b>]> {
+    survivors.chunk_by(|one, other| one.group == other.group)
 }

@@ -8,6 +8,7 @@ mod clocks;
 mod coordination;
 mod documents;
 mod raft;
+mod renaming;
 mod stores;
 mod workloads;
 
@@ -170,7 +171,7 @@ fn assert_reaches(property: Property, protocol: fn(&mut Run), situations: &[Situ
     }
 }
 
-/// Requires that both judges agree on every run, and that neither verdict is rare.
+/// Requires that both judges agree on every run, that neither verdict is rare, and that no verdict depends on the names of nodes.
 fn compare(property: Property, protocol: fn(&mut Run), holds: impl Fn(&[Event]) -> bool) {
     let runs = pessimist_testing::cases(1500);
     let (mut sloppiness, mut broken): (f64, u32) = (0.1, 0);
@@ -186,6 +187,11 @@ fn compare(property: Property, protocol: fn(&mut Run), holds: impl Fn(&[Event]) 
             holds(&read(&run.lines)),
             "{property}, seed {seed}: {violation:?}\n{history}"
         );
+
+        // To judge all properties twice costs far more than the comparison, so only some runs are renamed.
+        if seed.is_multiple_of(3) {
+            renaming::assert_same_verdicts(property, &run.lines, seed);
+        }
 
         broken += u32::from(violation.is_some());
         sloppiness = (sloppiness * if violation.is_some() { 0.9 } else { 1.0 / 0.9 }).clamp(0.001, 0.8);

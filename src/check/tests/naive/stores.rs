@@ -558,11 +558,12 @@ fn leaderless(run: &mut Run) {
 fn acks_durable() {
     compare(AcksDurable, leaderless, |events| {
         let applied = NODES.map(|node| events.iter().filter(|it| it.is(node, &["applies"])).collect::<Vec<_>>());
-        let fullest = (0..3).rev().max_by_key(|index| applied[*index].len()).unwrap();
+        let most = applied.iter().map(Vec::len).max().unwrap();
+        let fullest: Vec<usize> = (0..3).filter(|index| applied[*index].len() == most).collect();
 
         all(events, "ok").iter().all(|ok| {
             let has = |index: &usize| applied[*index].iter().any(|it| it.words[2] == ok.words[0]);
-            has(&fullest) || (0..3).filter(has).count() >= 2
+            fullest.iter().all(has) || (0..3).filter(has).count() >= 2
         })
     });
 }
