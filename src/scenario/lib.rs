@@ -23,6 +23,7 @@ mod faults;
 mod fields;
 mod plot;
 mod refusals;
+mod stored_model;
 pub mod tree;
 
 mod run;
@@ -92,6 +93,7 @@ pub use run::steered::{Arrival, SteeredRun, Stepped};
 pub use run::tape::TRIAL_GUARD;
 pub use run::turns::{PausedRun, current_lane, is_round_over, let_others_run, play_round, spoil_round};
 pub use run::work::Work;
+pub use stored_model::{StoredModel, has_stored_model, stored_model};
 pub use text::diagnostic::{Diagnostic, Mistake, Span, nearest};
 pub use text::{diagnostic, syntax};
 

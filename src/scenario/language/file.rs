@@ -3,7 +3,7 @@
 
 use super::contacts::ContactsText;
 use super::decode::decode;
-use super::limits::HuntLimits;
+use super::limits::read_limits;
 use super::own_words::WordsText;
 use super::prices::PricesText;
 use super::schema::{At, File, GuessEntry};
@@ -72,7 +72,7 @@ pub fn read(root: &Node) -> Checked<(File, LaterFields)> {
         *entry = claim_of(entry)?.clone();
     }
     let file = decode(&released).map_err(with_later_fields)?;
-    later::<HuntLimits>(root, "hunt")?;
+    read_limits(root)?;
     later::<Vec<String>>(root, "inherits")?;
     Ok((
         file,

@@ -1,7 +1,11 @@
 //! The field `hunt`: the assumptions of a protocol that its faults cannot express. It has no influence on a run.
 
+use super::decode::decode;
 use super::file::later;
 use crate::Scenario;
+use crate::text::diagnostic::Checked;
+use crate::text::syntax::Node;
+use crate::tree::{remove_all, value};
 use serde::Deserialize;
 
 /// The limits within which a hunt stays.
@@ -26,5 +30,16 @@ pub enum Delays {
 
 /// Returns the content of the field `hunt`, if the scenario has it.
 pub fn hunt_limits(scenario: &Scenario) -> Option<HuntLimits> {
-    later(&scenario.tree, "hunt").ok().flatten()
+    read_limits(&scenario.tree).ok().flatten()
+}
+
+pub(super) fn read_limits(root: &Node) -> Checked<Option<HuntLimits>> {
+    let Some(hunt) = value(root, "hunt").filter(|hunt| hunt.field("model").is_some()) else {
+        return later(root, "hunt");
+    };
+
+    // The model of a regression test and its events are no limits. `stored_model` reads them.
+    let mut limits = hunt.clone();
+    remove_all(&mut limits, &["events", "model"]);
+    decode(&limits).map(Some)
 }

@@ -1,0 +1,55 @@
+//! The fault model that a regression test stores in its field `hunt`. It has no influence on the test's own run.
+//!
+//! ```ron
+//! hunt: (events: 100000, model: (cluster: .., faults: .., expect: .., until: ..))
+//! ```
+//!
+//! The model is a scenario of its own. It has the title and the protocol of the test, unless it names others.
+
+use crate::language::file::later;
+use crate::text::diagnostic::{Checked, Diagnostic, Mistake};
+use crate::text::syntax::Node;
+use crate::tree::{only, value};
+use crate::{Scenario, one};
+
+/// The scenario in which a regression test hunts again.
+#[derive(Clone, Debug)]
+pub struct StoredModel {
+    /// The fault model, with the expectation that the bug breaks.
+    pub scenario: Scenario,
+    /// The number of events after which the hunt ends.
+    pub events: u64,
+}
+
+/// Returns whether a scenario stores a model. The regression tests of release 0.5.0 do not.
+pub fn has_stored_model(test: &Scenario) -> bool {
+    value(&test.tree, "hunt").is_some_and(|hunt| hunt.field("model").is_some())
+}
+
+/// Returns the model that a scenario stores, if it has one. Errors point into the scenario's file.
+pub fn stored_model(test: &Scenario) -> Result<Option<StoredModel>, Diagnostic> {
+    let Some(hunt) = value(&test.tree, "hunt") else { return Ok(None) };
+    let Some(model) = value(hunt, "model") else { return Ok(None) };
+
+    read(test, hunt, model).map(Some).map_err(|mistake| test.diagnostic(mistake))
+}
+
+fn read(test: &Scenario, hunt: &Node, model: &Node) -> Checked<StoredModel> {
+    let Some(events) = later(hunt, "events")?.filter(|events| *events > 0) else {
+        let mistake = Mistake::says("expected a number of events above 0 beside the model, found none");
+        return Err(mistake.at(model.head()).label("write  events: 100000,  before the field model"));
+    };
+    if model.fields().is_empty() {
+        let mistake = Mistake::says("expected the fields of a scenario in the model, found none");
+        return Err(mistake.at(model.head()).label("such as (cluster: .., faults: .., expect: ..)"));
+    }
+
+    let mut tree = only(&test.tree, &["title", "protocol"]);
+    if let Some(fields) = tree.fields_mut() {
+        fields.retain(|field| model.field(&field.name).is_none());
+        fields.extend_from_slice(model.fields());
+    }
+
+    let scenario = one(&test.name, &test.text, &tree, Vec::new(), None)?;
+    Ok(StoredModel { scenario, events })
+}
