@@ -38,7 +38,9 @@ pub use found_run::{add_ignored_arrivals, failed_claim};
 pub use missing_fields::missing_field;
 pub use omissions::{nodes_with_overlapping_calls, result_omissions, search_omissions};
 pub use parallel::in_parallel;
-pub use regression::{regression_note, regression_test};
+pub use regression::{
+    FoundBy, RegressionTest, Retest, RetestError, needs_retest, regression_note, regression_test, retest,
+};
 pub use search::{
     DetailedReport, Ended, Found, Limits, Looked, Marks, Options, Report, SearchStrategy, Trouble, search,
     search_in_detail,

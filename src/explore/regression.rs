@@ -2,20 +2,46 @@
 //!
 //! A find expects its failure, and ends with it. A test expects what the user wants, and has a calm end, because a corrected protocol may
 //! need more time or other messages. With `regression: true`, steps and faults that cannot happen any more are no error.
+//!
+//! A test also stores a fault model (`model`). If its run no longer fails, it hunts for the bug in that model (`retest`).
+
+mod model;
+mod retest;
+
+pub use model::FoundBy;
+pub use retest::{Retest, RetestError, needs_retest, regression_note, retest};
 
 use crate::hunt::with_calm_end;
 use crate::{Purpose, RunFailure};
-use pessimist_check::{Claim, Judge, has_failed_function, run_details, skipped_faults};
-use pessimist_kernel::Action;
+use model::model_to_store;
+use pessimist_check::{Claim, has_failed_function};
 use pessimist_kernel::search::Network;
 use pessimist_node::quoted;
 use pessimist_scenario::syntax::{Kind, Node, parse};
-use pessimist_scenario::tree::{entries, entries_mut, label, remove, set, set_within, text, value};
-use pessimist_scenario::{Failure, Registry, Scenario, fault_entries, is_regression_test};
+use pessimist_scenario::tree::{entries, entries_mut, label, remove, set, set_node, set_within, text, value};
+use pessimist_scenario::{Failure, Registry, Scenario};
 
-/// Returns the text of a test for the run in `found`, which misses the expectation `wish`. Without one, its protocol's code fails.
+/// A new regression test.
+#[derive(Clone, Debug)]
+pub struct RegressionTest {
+    pub text: String,
+    /// Says that the test may lose its bug after an edit, if that is so.
+    pub weakness: Option<&'static str>,
+}
+
+const NO_MODEL: &str =
+    "a short hunt does not find this bug, so the test stores no fault model. It repeats only this one run";
+const SHORT_HUNT: &str = "this bug took long to find, so the test's own hunt may miss it after an edit. To hunt longer, raise `events` in the file";
+
+/// Returns a test for the run in `found`, which misses the expectation `wish`. Without one, its protocol's code fails.
 /// Returns `None` if the run does not fail with a calm end.
-pub fn regression_test(registry: &Registry, original: &Scenario, found: &str, wish: Option<&str>) -> Option<String> {
+pub fn regression_test(
+    registry: &Registry,
+    original: &Scenario,
+    found: &str,
+    wish: Option<&str>,
+    found_by: FoundBy,
+) -> Option<RegressionTest> {
     let mut tree = parse(found).ok()?;
     set(&mut tree, "title", &quoted(&original.title));
     set(&mut tree, "expect", &format!("[{}]", wish.unwrap_or_default()));
@@ -33,8 +59,14 @@ pub fn regression_test(registry: &Registry, original: &Scenario, found: &str, wi
     set(&mut tree, "regression", "true");
 
     // A label is the key of its entry's random draws, so it can change the run.
-    let texts = [with_labels(tree.clone(), &original.tree), tree].map(|tree| tree.pretty());
-    texts.into_iter().find(|text| fails(registry, text))
+    let trees = [with_labels(tree.clone(), &original.tree), tree];
+    let mut tree = trees.into_iter().find(|tree| fails(registry, &tree.pretty()))?;
+
+    let Some(stored) = model_to_store(registry, original, &tree, wish, found_by) else {
+        return Some(RegressionTest { text: tree.pretty(), weakness: Some(NO_MODEL) });
+    };
+    set_node(&mut tree, "hunt", stored.field);
+    Some(RegressionTest { text: tree.pretty(), weakness: stored.is_short.then_some(SHORT_HUNT) })
 }
 
 fn fails(registry: &Registry, text: &str) -> bool {
@@ -81,32 +113,4 @@ fn origin_of<'a>(entry: &Node, originals: &'a [Node], action: &str) -> Option<&'
         alike.retain(|other| written(other) == written(entry));
     }
     alike.pop().filter(|_| alike.is_empty())
-}
-
-/// Says how much of a regression test no longer happens. More than half is too much, by our choice.
-pub fn regression_note(scenario: &Scenario, judge: &Judge) -> Option<String> {
-    if !is_regression_test(scenario) {
-        return None;
-    }
-
-    let (skipped, all, what) = match &scenario.plan.schedule {
-        Some(schedule) => (run_details(judge).skipped_steps, schedule.steps.len(), "steps"),
-        None => {
-            let faults = scenario.plan.rules[..fault_entries(scenario).len()].iter();
-            (
-                skipped_faults(judge).len(),
-                faults.filter(|rule| !matches!(rule.action, Action::Mark)).count(),
-                "faults",
-            )
-        }
-    };
-
-    let count = format!("{skipped} of its {all} {what} cannot happen any more");
-    match 2 * skipped > all {
-        true => Some(format!(
-            "too little of this test still happens to test anything: {count}. Hunt again, and remove it"
-        )),
-        false => (skipped > 0)
-            .then(|| format!("this test has skipped a part: {count}. Only a new hunt tries what has replaced them")),
-    }
 }

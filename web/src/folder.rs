@@ -63,6 +63,7 @@ impl Folder {
             Tested::NewSnapshot(_) => ("new", Some("its first snapshot is not accepted yet".to_owned())),
             Tested::Mispredicted(path, _) => ("mispredicted", Some(format!("{path}; it costs no points"))),
             Tested::ChangedSnapshot(_) => ("changed", Some("its snapshot has changed".to_owned())),
+            Tested::NotJudged(_) => ("failed", Some("not judged".to_owned())),
             Tested::Failed(_) if test.prediction.is_some() => {
                 ("failed", Some(format!("not compared yet: first {} must pass", test.scenario)))
             }

@@ -14,8 +14,9 @@ use pessimist_check::{Claim, Invariant};
 use pessimist_explain::headed;
 use pessimist_explore::shrink::{found_boots, found_steps};
 use pessimist_explore::{
-    DetailedReport, Ended, Found, Limits, Looked, Options, SearchStrategy, add_ignored_arrivals, failed_claim,
-    is_undecided, limits_of, marks_in, missing_field, result_omissions, search_in_detail, search_omissions,
+    DetailedReport, Ended, Found, FoundBy, Limits, Looked, Options, SearchStrategy, add_ignored_arrivals,
+    failed_claim, is_undecided, limits_of, marks_in, missing_field, result_omissions, search_in_detail,
+    search_omissions,
 };
 use pessimist_kernel::search::{Arrivals, Bounds, Flaw};
 use pessimist_report::search::SearchReport;
@@ -178,7 +179,7 @@ pub fn explore(invocation: &Invocation, explore: &Explore, test: &TestOption) ->
             invocation,
             &scenario,
             (&output.as_scenario(found, &again), failed_claim(output.searched())),
-            &again,
+            (&again, FoundBy::Search),
         )?;
     }
 

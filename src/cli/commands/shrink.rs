@@ -16,7 +16,7 @@ use pessimist_explore::shrink::{
     Extent, Goal, Keep, Shrunk, Stand, shrink_checked, up_to_violation, without_negation,
 };
 use pessimist_explore::sweep::Trouble;
-use pessimist_explore::{Purpose, is_endless, test_notes, unjudged};
+use pessimist_explore::{FoundBy, Purpose, is_endless, test_notes, unjudged};
 use pessimist_maelstrom::with_listed_delays;
 use pessimist_report::with_variant;
 use pessimist_scenario::{CheckedRun, Failure, Scenario};
@@ -92,7 +92,7 @@ pub fn shrink(invocation: &Invocation, shrink: &Shrink, test: &TestOption) -> Re
         write_file(&invocation.inputs, path, &report.text())?;
     }
     let wish = goal.map(|goal| goal.wish(&scenario));
-    test.write(invocation, &scenario, (&shrunk.text, wish), &report.again(&[]))?;
+    test.write(invocation, &scenario, (&shrunk.text, wish), (&report.again(&[]), FoundBy::Run))?;
 
     match shrink.format {
         Plain::Json => print(&report.json().to_string())?,

@@ -46,7 +46,7 @@ impl Lab {
     }
 
     /// Explains a find as the failure of a scenario that the student has, or can save.
-    fn explain_find(&self, file: &str, find: &Find) -> Result<(), TestFailure> {
+    pub(super) fn explain_find(&self, file: &str, find: &Find) -> Result<(), TestFailure> {
         let claim = find.goal.map_or(ENDS.to_owned(), |goal| goal.wish(&find.scenario));
         let found = find.scenario.expecting(&claim).map_err(|mistake| cannot_be_run(file, &mistake.to_string()))?;
         let seed = found.plan.seed;

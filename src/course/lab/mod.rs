@@ -11,6 +11,7 @@ mod losses;
 mod places;
 pub(super) mod predictions;
 pub(super) mod proofs;
+mod regressions;
 mod repetition;
 mod script_failures;
 mod scripts;
@@ -25,6 +26,7 @@ pub use failures::Hints;
 pub use finding::Finding;
 pub(crate) use finding::{FailureKind, TestFailure};
 pub use predictions::{Kinds, compare, facts};
+pub(crate) use regressions::Passed;
 pub use short_run::save_file;
 
 use crate::assignments::Assignment;
@@ -34,7 +36,7 @@ use failures::{differ_only_in_notes, differences, first_difference};
 use pessimist_explore::{Grounds, Purpose, RunFailure, first_failing_seed};
 use pessimist_kernel::Plan;
 use pessimist_program::{Program, locked, with_program};
-use pessimist_scenario::{RecordedRun, Registry, Runner, Scenario};
+use pessimist_scenario::{RecordedRun, Registry, Runner, Scenario, is_regression_test};
 use pessimist_trace::{Digest, Lines};
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -225,13 +227,19 @@ impl Lab {
         Ok(runner)
     }
 
-    /// Runs a scenario, then runs it again to check that both runs are equal.
+    /// Runs a scenario, then runs it again to check that both runs are equal. A regression test that passes also hunts for its bug.
     pub fn run(&self, file: &str, seed: Option<u64>) -> Result<Ran, Box<Finding>> {
         self.test_run(file, seed).map_err(|failure| failure.finding)
     }
 
     /// Like [`Lab::run`], with the kind of a failure.
     pub(crate) fn test_run(&self, file: &str, seed: Option<u64>) -> Result<Ran, TestFailure> {
+        let (ran, passed) = self.run_and_retest(file, seed)?;
+        passed.into_result().map(|()| ran)
+    }
+
+    /// Like [`Lab::test_run`], but a regression test that is not judged is no failure.
+    pub(crate) fn run_and_retest(&self, file: &str, seed: Option<u64>) -> Result<(Ran, Passed), TestFailure> {
         let scenario = self.load(file, seed)?;
         let runner = self.prepare(&scenario)?;
         let seed = scenario.plan.seed;
@@ -242,7 +250,12 @@ impl Lab {
         }
         let mut grounds = Grounds::new(&scenario, Purpose::Test);
         judged.iter().for_each(|judged| grounds.add(&scenario, judged));
-        self.judged(&scenario, seed, judged)?;
+
+        let retested = judged.as_ref().map_or(Ok(None), |run| self.retest(&scenario, run))?;
+        if retested.is_none() {
+            self.judged(&scenario, seed, judged)?;
+        }
+
         let open = || runner.open(seed, Lines::Digest(Digest::default()), &mut |_, _| true);
         let [opened, again] = [open(), open()].map(|opened| {
             opened.map_err(|failure| self.failed(&failures::seed_option(seed), &scenario, seed, failure))
@@ -256,7 +269,7 @@ impl Lab {
         if opened.session.digest() == again.session.digest()
             || self.program.is_some() && differ_only_in_notes(one, other)
         {
-            return Ok(Ran { name: name(&scenario, seed), opened });
+            return Ok((Ran { name: name(&scenario, seed), opened }, retested.unwrap_or(Passed::Held(None))));
         }
         Err(self.unrepeatable(&name(&scenario, seed), differences(&opened, &again, first_difference(one, other))))
     }
@@ -269,7 +282,12 @@ impl Lab {
     /// Like [`Lab::sweep`], with the kind of a failure.
     pub(crate) fn test_seeds(&self, file: &str, seeds: Range<u64>) -> Result<(), TestFailure> {
         let scenario = self.load(file, None)?;
-        if scenario.tree.field("hunt").is_none() {
+        // The field `hunt` of a regression test has its model. Grading asks only what its stored run shows.
+        let is_regression = is_regression_test(&scenario);
+        if is_regression && !self.is_grading() {
+            self.test_run(file, None)?;
+        }
+        if is_regression || scenario.tree.field("hunt").is_none() {
             self.each_seed(file, seeds.clone())?;
             return self.test_inherited(&scenario, seeds);
         }

@@ -8,9 +8,8 @@ use super::snapshots::{Files, Snapshot};
 use crate::assignment_folder::AssignmentFolder;
 use crate::assignments::How;
 use crate::lab::predictions::compare_text;
-use crate::lab::{Command, Finding, Hints, Lab, facts};
+use crate::lab::{Command, Finding, Hints, Lab, Passed, facts};
 use crate::skeletons::test_list::{ScriptName, TEST_LIST, TestList};
-use pessimist_explore::regression_note;
 use pessimist_node::FactKind;
 use pessimist_program::Program;
 use std::path::Path;
@@ -43,6 +42,8 @@ pub enum Tested {
     Mispredicted(String, Box<Finding>),
     /// The run is correct, but differs from its accepted snapshot.
     ChangedSnapshot(Box<Finding>),
+    /// A regression test can no longer tell whether its bug is there.
+    NotJudged(Box<Finding>),
     /// The protocol or the scenario has a mistake, or a snapshot cannot be read or accepted.
     Failed(Box<Finding>),
 }
@@ -52,9 +53,10 @@ impl Tested {
     pub fn finding(&self) -> Option<&Finding> {
         match self {
             Tested::Passed | Tested::Remarked(_) | Tested::NewSnapshot(_) => None,
-            Tested::Mispredicted(_, finding) | Tested::ChangedSnapshot(finding) | Tested::Failed(finding) => {
-                Some(finding)
-            }
+            Tested::Mispredicted(_, finding)
+            | Tested::ChangedSnapshot(finding)
+            | Tested::NotJudged(finding)
+            | Tested::Failed(finding) => Some(finding),
         }
     }
 }
@@ -177,9 +179,11 @@ impl Tester<'_> {
 }
 
 fn run_once(lab: &Lab, file: &str) -> Result<Tested, Box<Finding>> {
-    let ran = lab.run(file, None)?;
-    let note = lab.load(file, None).ok().and_then(|scenario| regression_note(&scenario, &ran.opened.judge));
-    Ok(note.map_or(Tested::Passed, Tested::Remarked))
+    let (_, passed) = lab.run_and_retest(file, None).map_err(|failure| failure.finding)?;
+    Ok(match passed {
+        Passed::Held(remark) => remark.map_or(Tested::Passed, Tested::Remarked),
+        Passed::NotJudged(finding) => Tested::NotJudged(finding),
+    })
 }
 
 fn search(lab: &Lab, file: &str, most_states: Option<u64>) -> Result<Tested, Box<Finding>> {

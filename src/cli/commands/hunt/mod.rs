@@ -75,6 +75,7 @@ pub struct Hunt {
 
 pub fn hunt(invocation: &Invocation, hunt: &Hunt, test: &TestOption) -> Result<Exit, CliError> {
     let written = load_by_name(invocation, &hunt.scenario, hunt.variant.as_deref())?;
+    let written = pessimist_scenario::stored_model(&written)?.map_or(written, |model| model.scenario);
     let (scenario, sought) = with_a_goal(written);
     test.check(invocation, hunt.out.as_deref())?;
     let runner = invocation.registry.prepare(&scenario)?;
@@ -135,7 +136,13 @@ pub fn hunt(invocation: &Invocation, hunt: &Hunt, test: &TestOption) -> Result<E
     }
     if let Some(find) = &report.details.find {
         let wish = find.goal.map(|goal| goal.wish(&find.scenario));
-        test.write(invocation, &scenario, (&report.as_scenario(find), wish), &report.command(hunt.seed, &[]))?;
+        let found_by = pessimist_explore::FoundBy::Hunt { events: hunted.events };
+        test.write(
+            invocation,
+            &scenario,
+            (&report.as_scenario(find), wish),
+            (&report.command(hunt.seed, &[]), found_by),
+        )?;
     }
 
     let shrinking =

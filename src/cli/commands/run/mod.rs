@@ -2,6 +2,7 @@
 
 mod export;
 mod questions;
+mod retest;
 
 use crate::arguments::Which;
 use crate::error::{CliError, Exit};
@@ -130,7 +131,7 @@ fn print_run(invocation: &Invocation, prepared: &PreparedRun, run: &Run) -> Resu
     if prepared.log().is_some() {
         prepared.note_record(&opened);
     }
-    prepared.exit(&opened)
+    retest::exit(invocation, run, prepared, &opened)
 }
 
 fn print_story(invocation: &Invocation, prepared: &PreparedRun, run: &Run) -> Result<Exit, CliError> {
@@ -146,7 +147,7 @@ fn print_story(invocation: &Invocation, prepared: &PreparedRun, run: &Run) -> Re
             &prepared.story_with_notes(&opened, run.verbose, run.narrate).join("\n"),
         )?;
     }
-    prepared.exit(&opened)
+    retest::exit(invocation, run, prepared, &opened)
 }
 
 /// Prints the story with the changes, then their effects, then how to keep them.

@@ -150,17 +150,24 @@ fn tester<'a>(test: &'a Test, named: Option<&str>, default_hints: Hints) -> Test
 /// Prints the end of the output: a wrong prediction or a changed snapshot unless there was a mistake, and then the summary.
 fn conclude(test: &Test, named: Option<&str>, results: &Results) -> Result<Exit, CliError> {
     let Results { finished, unfinished } = results;
-    let mut failures: Vec<_> = finished.iter().filter(|(_, tested)| tested.finding().is_some()).collect();
+    let (unjudged, mut failures): (Vec<_>, Vec<_>) = finished
+        .iter()
+        .filter(|(_, tested)| tested.finding().is_some())
+        .partition(|(_, tested)| matches!(tested, Tested::NotJudged(_)));
     // A wrong prediction or a changed snapshot costs nothing, so it must not hide a mistake in the protocol.
     let mistake = failures.iter().position(|(_, tested)| matches!(tested, Tested::Failed(_)));
     let mut summary = format!(
         "{} of {} passed",
-        finished.len() - failures.len(),
+        finished.len() - failures.len() - unjudged.len(),
         count_of(finished.len() + unfinished.len(), "test")
     );
+    summary.extend((!unjudged.is_empty()).then(|| format!(", {} not judged", unjudged.len())));
     let first = (!failures.is_empty()).then(|| failures.remove(mistake.unwrap_or(0)));
     let Some((failed, tested, finding)) = first.and_then(|(test, tested)| Some((test, tested, tested.finding()?)))
     else {
+        for finding in unjudged.iter().filter_map(|(_, tested)| tested.finding()) {
+            print(&format!("\n{}", hung("", finding.to_string().trim_end()).join("\n")))?;
+        }
         print(&format!("\n{summary}"))?;
         if finished.iter().any(|(_, tested)| matches!(tested, Tested::NewSnapshot(_))) {
             let accept = accept_command(test, named, test.only.as_deref());
@@ -168,7 +175,7 @@ fn conclude(test: &Test, named: Option<&str>, results: &Results) -> Result<Exit,
                 "Read the new snapshots. If you accept them, later runs are compared with them.\nNEXT  {accept}"
             ))?;
         }
-        return Ok(Exit::Met);
+        return Ok(if unjudged.is_empty() { Exit::Met } else { Exit::Undecided });
     };
     let mut finding = finding.clone();
     if let Tested::ChangedSnapshot(_) = tested {

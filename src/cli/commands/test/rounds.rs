@@ -103,6 +103,7 @@ fn result_text(test: &PublicTest, tested: &Tested) -> String {
         Tested::NewSnapshot(path) => format!("ok      {name} (wrote {path})"),
         Tested::Mispredicted(path, _) => format!("FAILED  {name} ({path}; it costs no points)"),
         Tested::ChangedSnapshot(_) => format!("FAILED  {name} (its snapshot has changed)"),
+        Tested::NotJudged(_) => format!("NOT JUDGED  {name}"),
         Tested::Failed(finding) if test.prediction.is_some() => {
             failure_text(&format!("{name} (not compared yet: first {} must pass)", test.scenario), finding)
         }

@@ -1,0 +1,67 @@
+//! A regression test whose stored run no longer fails.
+
+use super::{FailureKind, Finding, Lab, TestFailure, cannot_be_run};
+use pessimist_explore::sweep::Trouble;
+use pessimist_explore::{Purpose, Retest, RetestError, needs_retest, retest};
+use pessimist_scenario::{CheckedRun, Scenario, has_stored_model};
+
+/// The result of a single run that has found no mistake in the protocol.
+pub(crate) enum Passed {
+    /// The test passes, perhaps with a remark.
+    Held(Option<String>),
+    /// A regression test says nothing about its bug.
+    NotJudged(Box<Finding>),
+}
+
+impl Passed {
+    /// Turns a test that is not judged into a failure, for callers that know only two results.
+    pub(super) fn into_result(self) -> Result<(), TestFailure> {
+        match self {
+            Passed::Held(_) => Ok(()),
+            Passed::NotJudged(finding) => Err(TestFailure { kind: FailureKind::NoVerdict, finding }),
+        }
+    }
+}
+
+impl Lab {
+    /// Returns whether this lab gives marks: to a protocol in an exam, or to a student's scenarios with our protocols.
+    pub(super) fn is_grading(&self) -> bool {
+        self.is_exam || self.carried.is_some()
+    }
+
+    /// Decides a regression test whose stored `run` does not fail. Returns `None` for any other run.
+    pub(super) fn retest(&self, test: &Scenario, run: &CheckedRun) -> Result<Option<Passed>, TestFailure> {
+        // A submission may send other messages than the teacher's solution. Its mark must not depend on the steps that are skipped.
+        let keeps_its_mark = self.is_grading() && !has_stored_model(test);
+        if keeps_its_mark || !needs_retest(Purpose::Test, test, run) {
+            return Ok(None);
+        }
+
+        let file = &test.name;
+        let in_hunt = format!("{file}, in a new hunt");
+        let finding = |headline: String| Finding { run: in_hunt.clone(), headline, ..Finding::default() };
+        let result = self.within(&in_hunt, || retest(&self.registry, test, run.into(), &|| true))?;
+
+        match result {
+            Ok(Retest::Held { remark }) => Ok(Some(Passed::Held(remark))),
+            Ok(Retest::NotJudged { .. }) if self.is_grading() => Ok(None),
+            Ok(Retest::NotJudged { why }) => {
+                let finding =
+                    Finding { run: file.clone(), headline: format!("not judged: {why}"), ..Finding::default() };
+                Ok(Some(Passed::NotJudged(Box::new(finding))))
+            }
+            Ok(Retest::Broken { find, .. }) => {
+                let explained = self.explain_find(file, &find).err();
+                let mut failure = explained.unwrap_or_else(|| finding(find.counterexample.what).into());
+                failure
+                    .finding
+                    .details
+                    .insert(0, "the stored run passes, but a new hunt has found this one".to_owned());
+                Err(failure)
+            }
+            Err(RetestError::Model(mistake)) => Err(cannot_be_run(file, &mistake.to_string()).into()),
+            Err(RetestError::Hunt(Trouble::Failed(why))) => Err(cannot_be_run(file, &why.to_string()).into()),
+            Err(RetestError::Hunt(_)) => Err(finding("a run does not end".to_owned()).into()),
+        }
+    }
+}
