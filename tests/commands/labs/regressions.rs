@@ -51,8 +51,129 @@ fn a_test_survives_a_fix_that_renames_its_messages() {
         folder.write("scenarios/kept.ron", &folder.read("kept.ron"));
         folder.expect(1, &["test"]);
 
-        folder.write("main.py", &PERMITS.replace("self.op is None", "True").replace("Ask", "Request"));
-        assert_has(&expect(&folder, 0, "test"), &["as a regression test", "cannot happen any more"]);
+        folder.write("main.py", &PERMITS.replace("Ask", "Request"));
+        expect(&folder, 1, "run kept.ron");
+        expect(&folder, 1, "test");
+
+        folder.change("main.py", "self.op is None", "True");
+        assert_has(&expect(&folder, 0, "test"), &["as a regression test", "events found nothing"]);
+    }
+}
+
+/// Ben wrongly assumes that Unlock arrives before Open.
+const DOOR: &str = r#"
+from pessimist import Node, run
+
+class Door(Node):
+    def boot(self):
+        self.unlocked = self.forced = False
+        if self.me == "ann":
+            self.set_timer("go", "10ms")
+    def when_go(self):
+        self.send("ben", "Unlock")
+        self.send("ben", "Open")
+    def on_Unlock(self, sender):
+        self.unlocked = True
+    def on_Open(self, sender):
+        self.forced = not self.unlocked
+run(Door)
+"#;
+
+fn door(test: &str, fields: &str) -> Folder {
+    let head =
+        r#"title: "t", protocol: Door(), cluster: {"peer": ["ann", "ben"]}, expect: [Always("not ben.forced")]"#;
+    with_program(test, DOOR, &format!("Scenario({head}, {fields})"))
+}
+
+fn rename_the_timer(folder: &Folder) {
+    folder.write("main.py", &DOOR.replace("\"go\"", "\"start\"").replace("when_go", "when_start"));
+}
+
+#[test]
+fn a_test_hunts_again_after_a_timer_is_renamed() {
+    pessimist_testing::needs_python!();
+    let folder = door("hunts again", r#"faults: [], until: "100ms""#);
+    expect(&folder, 1, "hunt it.ron --out found.ron --test hunted.ron");
+    expect(&folder, 1, "explore it.ron --test explored.ron");
+    expect(&folder, 0, "shrink found.ron --test shrunk.ron");
+    expect(&folder, 0, "shrink hunted.ron --test twice.ron");
+
+    rename_the_timer(&folder);
+    for file in ["hunted.ron", "explored.ron", "shrunk.ron", "twice.ron"] {
+        let printed = expect(&folder, 1, &format!("run {file}"));
+        assert_has(&printed, &["a new hunt finds a failure", &format!("hunt {file} --runs 1000")]);
+    }
+    assert_has(&expect(&folder, 1, "hunt hunted.ron --runs 1000"), &["ann's timer start"]);
+
+    folder.write("scenarios/kept.ron", &folder.read("hunted.ron"));
+    assert_has(&expect(&folder, 1, "test"), &["FAILED", "a new hunt has found this one"]);
+
+    folder.change("main.py", "not self.unlocked", "False");
+    folder.change("hunted.ron", "events: 100000", "events: 500");
+    assert_has(&expect(&folder, 0, "run hunted.ron"), &["a new hunt of 500 events found nothing"]);
+}
+
+#[test]
+fn a_test_without_a_model_is_not_judged_if_too_little_happens() {
+    pessimist_testing::needs_python!();
+    let steps = r#"[Expire(node: "ann", timer: "go"), Deliver(kind: "Open", from: "ann", to: "ben")]"#;
+    let folder = door("no model", &format!("schedule: (syncs: AtOnce, steps: {steps}), regression: true"));
+    folder.write("scenarios/kept.ron", &folder.read("it.ron"));
+    expect(&folder, 1, "run it.ron");
+
+    rename_the_timer(&folder);
+    for command in ["run it.ron", "test"] {
+        assert_has(&expect(&folder, 4, command), &["NOT JUDGED", "2 of its 2 steps cannot happen"]);
+    }
+}
+
+#[test]
+fn a_test_is_not_judged_if_its_model_names_an_unknown_message() {
+    pessimist_testing::needs_python!();
+    let folder = door(
+        "outdated model",
+        r#"faults: [(on: Message(kind: "Unlock"), do: Drop)], hunt: (delays: Bounded), network: (delay: "1ms", order: Fifo), until: "100ms""#,
+    );
+    expect(&folder, 1, "hunt it.ron --test kept.ron");
+
+    folder.change("main.py", "Unlock", "Release");
+    folder.change("kept.ron", "events: 100000", "events: 500");
+    assert_has(&expect(&folder, 4, "run kept.ron"), &["NOT JUDGED", "Unlock", "Correct the name"]);
+}
+
+#[test]
+fn a_test_is_not_overwritten() {
+    pessimist_testing::needs_python!();
+    let folder = door("overwritten", r#"faults: [], until: "100ms""#);
+    folder.write("kept.ron", "an earlier test");
+
+    for command in ["hunt", "explore", "shrink"] {
+        assert_has(&expect(&folder, 2, &format!("{command} it.ron --test kept.ron")), &["kept.ron exists"]);
+    }
+    assert_eq!(folder.read("kept.ron"), "an earlier test");
+}
+
+#[test]
+#[ignore = "slow"]
+fn the_test_for_a_published_bug_survives_a_new_name() {
+    let renamings = [
+        ("aodv-loop", "discover", "seek"),
+        ("three-phase", "enough", "deadline"),
+        ("termination", "Token", "Probe"),
+        ("akka-deltas", "Delta", "Change"),
+        ("riak-tombstone", "Store", "Keep"),
+    ];
+    for (name, old, new) in renamings {
+        let folder = published("new name", name);
+        expect(&folder, 1, "hunt it.ron --test kept.ron");
+
+        let handler = |name: &str| format!("_{name}(");
+        let source = folder.read("main.py").replace(&format!("{old:?}"), &format!("{new:?}"));
+        folder.write("main.py", &source.replace(&handler(old), &handler(new)));
+        assert_has(&expect(&folder, 1, "run kept.ron"), &["a new hunt finds a failure"]);
+
+        folder.change("kept.ron", "bug: true", "bug: false");
+        assert_has(&expect(&folder, 0, "run kept.ron"), &["events found nothing"]);
     }
 }
 
