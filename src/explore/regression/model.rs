@@ -22,6 +22,9 @@ const MARGIN: u64 = 10;
 /// Number of events within which a hunt must find the bug in a derived model: our choice.
 const TRIAL_EVENTS: u64 = 200_000;
 
+/// The time between two operations of a schedule in its model. Our choice: longer than most timeouts.
+const OPERATION_GAP_MILLIS: usize = 300;
+
 /// The label of the mark at which the calm end of a find begins.
 const CALM_END: &str = "calm-end";
 
@@ -89,12 +92,13 @@ pub(super) fn model_to_store(
     }
     remove_all(&mut tree, UNUSED);
 
-    let mut whole = tree.clone();
-    set_node(&mut whole, "title", value(test, "title")?.clone());
-    let model = Scenario::parse(&original.name, &whole.pretty(), None).ok()?;
-    let needed = match found_by {
-        FoundBy::Hunt { events } => events,
-        FoundBy::Search | FoundBy::Run => events_to_find(registry, &model)?,
+    let (mut tree, needed) = match found_by {
+        FoundBy::Hunt { events } => (tree, events),
+        FoundBy::Search | FoundBy::Run => {
+            let spaced = with_spaced_operations(&tree).filter(|_| original.plan.schedule.is_some());
+            let mut candidates = spaced.into_iter().chain([tree]);
+            candidates.find_map(|tree| events_to_find(registry, &tree).map(|events| (tree, events)))?
+        }
     };
 
     // If the settings of the protocol stand only once, an edit of them applies to the hunt too.
@@ -109,9 +113,13 @@ pub(super) fn model_to_store(
 }
 
 /// Returns the number of events after which a hunt finds the bug; `None` if it does not find it soon.
-fn events_to_find(registry: &Registry, model: &Scenario) -> Option<u64> {
-    let runner = registry.prepare(model).ok()?;
-    let (hunted, details) = hunt_in(registry, model, &*runner, TRIAL_EVENTS, &|| true).ok()?;
+fn events_to_find(registry: &Registry, tree: &Node) -> Option<u64> {
+    let mut tree = tree.clone();
+    set(&mut tree, "title", r#""a trial""#);
+
+    let model = Scenario::parse("the model", &tree.pretty(), None).ok()?;
+    let runner = registry.prepare(&model).ok()?;
+    let (hunted, details) = hunt_in(registry, &model, &*runner, TRIAL_EVENTS, &|| true).ok()?;
     details.find.map(|_| hunted.events)
 }
 
@@ -173,6 +181,21 @@ fn allow_faults_of(schedule: &Schedule, tree: &mut Node) {
             set_within(tree, "explore", name, &count.to_string());
         }
     }
+}
+
+/// Gives the operations of a shrunk schedule their own times. They all stand at 0 s, because only its steps say when they begin.
+fn with_spaced_operations(tree: &Node) -> Option<Node> {
+    let mut tree = tree.clone();
+    let operations = entries_mut(&mut tree, "workload");
+    let is_at_start = |entry: &Node| value(entry, "at").and_then(text) == Some("0s");
+    if operations.len() < 2 || !operations.iter().all(is_at_start) {
+        return None;
+    }
+
+    for (index, entry) in operations.iter_mut().enumerate() {
+        set(entry, "at", &format!("\"{}ms\"", index * OPERATION_GAP_MILLIS));
+    }
+    Some(tree)
 }
 
 fn is_late_arrival(entry: &Node) -> bool {

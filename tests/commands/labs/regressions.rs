@@ -136,7 +136,7 @@ fn a_test_is_not_judged_if_its_model_names_an_unknown_message() {
     );
     expect(&folder, 1, "hunt it.ron --test kept.ron");
 
-    folder.change("main.py", "Unlock", "Release");
+    folder.write("main.py", &DOOR.replace("Unlock", "Release"));
     folder.change("kept.ron", "events: 100000", "events: 500");
     assert_has(&expect(&folder, 4, "run kept.ron"), &["NOT JUDGED", "Unlock", "Correct the name"]);
 }
