@@ -163,6 +163,13 @@ pub trait Node: Value {
         Badge::default()
     }
 
+    /// Says how the simulator's copy of this state differs from the one that the protocol's code has left, if that can mislead the code.
+    /// The report of a failure has this remark.
+    #[doc(hidden)]
+    fn caveat(&self) -> Option<&str> {
+        None
+    }
+
     /// Describes the state to people in at most five short phrases, such as `log: x=1 y=7`. Put the most important one
     /// first, because a picture of the cluster may have no room for the others. Without phrases, it shows the fields that change.
     fn knows(&self, _cluster: &Cluster) -> Vec<String> {

@@ -211,6 +211,10 @@ impl Node for ProgramNode {
         Some(ProgramNode { state: State::Program(state, badge), context: self.context.clone() })
     }
 
+    fn caveat(&self) -> Option<&str> {
+        self.context().caveat.as_deref()
+    }
+
     fn badge(&self) -> Badge {
         match &self.state {
             State::Program(_, badge) => badge.clone(),

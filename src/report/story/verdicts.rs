@@ -187,7 +187,8 @@ pub fn lesson(scenario: &Scenario, opened: &RecordedRun, rulings: &[(Ruling, Ver
     pessimist_scenario::lesson(scenario).filter(|_| is_met).map(str::to_owned)
 }
 
-/// Returns the notes that limit the verdicts: the scenario expects nothing, or its planned failure is only a matter of time.
+/// Returns the notes that limit the verdicts: the scenario expects nothing, its planned failure is only a matter of time, or a violation
+/// may come from an inexact copy of a state.
 pub fn caveats(scenario: &Scenario, judge: &Judge) -> Vec<String> {
     let passes = run_details(judge).planned_failure_ends.map(|until| {
         let until = SimSpan(until.0);
@@ -199,7 +200,10 @@ pub fn caveats(scenario: &Scenario, judge: &Judge) -> Vec<String> {
     let is_own = !is_logged(scenario) && pessimist_scenario::intro(scenario).is_none() && !is_changed(scenario);
     let unchecked = (is_quiet && is_own).then(|| without_expectations(scenario, judge)).flatten();
 
-    passes.into_iter().chain(unchecked).collect()
+    // The verdict of a condition that is a function has this remark itself.
+    let copy = run_details(judge).caveat.clone().filter(|_| !shown_violations(scenario, judge).is_empty());
+
+    passes.into_iter().chain(unchecked).chain(copy).collect()
 }
 
 /// Returns whether a violation is two leaders at once, and the scenario expects that. An old leader may go on until it hears of the new one.

@@ -107,7 +107,7 @@ OTHER FIELDS, all optional  service: {"n1": "5ms"}  inbox: 1024  events: 1000000
     with sync: Ntp(poll: "64s", error: "5ms")   bias: slew: step:
     or   sync: TrueTime(poll: "30s", error: "1ms", drift: 200)   claims:
     wander: (every: "10s", by: 5, within: 50)
-    leap: (at: "10s", how: Repeat)   or Smear("20s") or Step
+    leap: (at: "10s", how: Repeat)   or Smear("20s") or Step  boot_choices: [..]
   disk: (sync: "1ms", mode: Loses)   disks: {"n1": (...)}    sync_holds: Node
   show: [Clocks, Value("x"), Field("f"), Queue("f"), Effects("e"), Chain("f"),
     Arrows("f"), Window("1s", "2s")]   schedule: (steps: [])   regression: true

@@ -18,6 +18,7 @@ const LONGEST_FAULT: usize = 40;
 pub(super) fn note_planned_faults<N: Node>(world: &World<N>, judge: &mut Judge) {
     run_details_mut(judge).clock_reads = clock_reads(world);
     run_details_mut(judge).skipped_steps = skipped_steps(world);
+    run_details_mut(judge).caveat = world.cluster().ids().find_map(|id| world.node(id)?.caveat()).map(str::to_owned);
 
     // A schedule replaces the rules.
     let Some(node) = world.cluster().ids().next().filter(|_| world.plan().schedule.is_none()) else { return };

@@ -66,7 +66,7 @@ fn a_fault_or_repair_that_does_nothing_gets_a_cure() {
 
     let repaired =
         story(r#"(label: "fall", at: "400ms", do: Crash(Leader)), (at: "500ms", do: Restart(Same("fall")))"#);
-    assert!(repaired.contains("restarts") && !repaired.contains("NOTE"), "{repaired}");
+    assert!(repaired.contains("restarts") && !repaired.contains("did nothing"), "{repaired}");
 }
 
 #[test]

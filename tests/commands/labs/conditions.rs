@@ -250,6 +250,25 @@ fn a_failure_says_if_the_copy_of_a_state_has_differed() {
 }
 
 #[test]
+fn a_broken_property_says_if_the_copy_of_a_state_has_differed() {
+    pessimist_testing::needs_python!();
+    let first = "self.line = {2: 0, 1: 0}; self.fact('Decided', value=2)";
+    let folder = two_steps("property", first, "self.fact('Decided', value=next(iter(self.line)))");
+
+    // Without a condition or an assert, the program must be inspected too.
+    let program = folder.read("main.py");
+    let (node, _) = program.split_once("@condition").unwrap();
+    folder.write("main.py", &format!("{node}run(Bank)\n"));
+    let cluster = r#"cluster: {"account": ["ann", "ben"]}"#;
+    folder.write(
+        "it.ron",
+        &format!(r#"Scenario(title: "It", protocol: Bank(), {cluster}, expect: [Holds(Agreement)])"#),
+    );
+
+    says(&folder, 1, "run it.ron", &["BROKEN Agreement", "has sorted the keys of self.line"]);
+}
+
+#[test]
 fn many_keys_of_a_large_dict_can_change_in_one_step() {
     pessimist_testing::needs_python!();
     let first = "self.table, self.keys, self.step = {key: 0 for key in range(0, 200, 2)}, set(range(100)), 0";

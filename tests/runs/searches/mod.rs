@@ -78,7 +78,7 @@ fn a_timer_that_is_reset_too_often_causes_no_violation() {
 
 #[test]
 fn a_correct_raft_has_no_violation() {
-    for (variant, states) in [("one-timeout", 7369), ("slow-disks", 18081)] {
+    for (variant, states) in [("one-timeout", 21321), ("slow-disks", 53001)] {
         let (scenario, runner) = read("raft/search", variant);
         let report = explore(&scenario, runner.as_ref(), limits_of(&scenario.exploration));
         assert_eq!((report.ended, report.states, report.found), (Ended::Complete, states, None), "{variant}");

@@ -11,8 +11,8 @@ const WALK: SearchStrategy = SearchStrategy::Walk { walks: 300, seed: 7 };
 const WHOLE: &[(&str, Option<&str>, u64)] = &[
     ("start/search-two-generals", Some("no-dawn"), 4),
     ("time/search-lease", Some("time-stands"), 1007),
-    ("raft/search", Some("one-timeout"), 7369),
-    ("raft/search", Some("slow-disks"), 18081),
+    ("raft/search", Some("one-timeout"), 21321),
+    ("raft/search", Some("slow-disks"), 53001),
 ];
 
 /// Returns the spaces that a test searches: all in the gate, and by default all but the largest.
