@@ -4,7 +4,7 @@
 //! the protocol. So the same run goes on without new faults and requests. If the claim is then true, the first run says nothing about it,
 //! and it is not judged. A protocol that is stuck, or retries for ever, stays broken.
 //!
-//! Tests and marks do not use this: their end is a deadline. A hunt gives each run a calm end of its own.
+//! Tests and marks do not use this: their end is a deadline.
 
 use super::{EndedRun, Purpose, RunFailure};
 use pessimist_check::{Claim, Judge, Miss, Ruling, TooShort, miss, run_details, run_details_mut};
@@ -51,6 +51,11 @@ impl Repeatable<'_> {
     pub fn needs_only_time(self, judge: &Judge, until: SimTime) -> bool {
         let longer = self.runner.replanned(Plan { until, ..self.scenario.plan.clone() }).judge(self.seed);
         longer.is_ok_and(|longer| run_details(judge).too_short.iter().all(|found| holds(&longer, &found.claim)))
+    }
+
+    /// Returns whether a run misses a claim only because it has ended too early.
+    pub(crate) fn is_too_short_for(self, claim: &Claim, run: EndedRun<'_>) -> bool {
+        !self.met_later([claim].into_iter(), run).is_empty()
     }
 
     fn met_later<'c>(self, claims: impl Iterator<Item = &'c Claim>, run: EndedRun<'_>) -> Vec<TooShort> {

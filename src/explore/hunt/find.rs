@@ -6,7 +6,7 @@ use super::plan::{Decision, Plan, Planned};
 use super::workload::{awaits_condition, is_open_ended};
 use super::{Counterexample, Draws};
 use crate::coverage::IdleHandlers;
-use crate::failure::{Purpose, is_endless};
+use crate::failure::{Purpose, Repeatable, is_endless};
 use crate::shrink::{Goal, Keep, counted_events};
 use pessimist_check::Ruling;
 use pessimist_kernel::{Link, MessageAction};
@@ -31,6 +31,9 @@ pub struct Find {
     pub late_note: Option<String>,
 }
 
+/// Says whether a run may miss the expectation with this index. The second argument tells whether more time would have been enough.
+type Excuse<'a> = dyn FnMut(usize, &dyn Fn() -> bool) -> bool + 'a;
+
 pub struct Confirmation<'a> {
     pub registry: &'a Registry,
     pub scenario: &'a Scenario,
@@ -53,7 +56,9 @@ impl Confirmation<'_> {
             events_under_load += events;
             !is_missed
         };
-        let mut is_excused = |index| self.may_need_operations(index) && holds_under_load(index);
+        let mut is_excused = |index, is_too_short: &dyn Fn() -> bool| {
+            (self.may_need_operations(index) && holds_under_load(index)) || is_too_short()
+        };
         let (events, find) = self.run_with_excuses(Purpose::Hunt, plan, &mut is_excused);
         (events + events_under_load, find)
     }
@@ -73,15 +78,10 @@ impl Confirmation<'_> {
     }
 
     pub fn run_for(&self, purpose: Purpose, plan: Plan) -> (u64, Option<Find>) {
-        self.run_with_excuses(purpose, plan, &mut |_| false)
+        self.run_with_excuses(purpose, plan, &mut |_, _| false)
     }
 
-    fn run_with_excuses(
-        &self,
-        purpose: Purpose,
-        plan: Plan,
-        is_excused: &mut dyn FnMut(usize) -> bool,
-    ) -> (u64, Option<Find>) {
+    fn run_with_excuses(&self, purpose: Purpose, plan: Plan, is_excused: &mut Excuse<'_>) -> (u64, Option<Find>) {
         let prepared =
             plan.scenario(self.scenario).and_then(|scenario| Ok((self.registry.prepare(&scenario)?, scenario)));
         // A calm end can exceed the longest time that a scenario may have.
@@ -92,7 +92,12 @@ impl Confirmation<'_> {
             Ok(run) => {
                 self.idle_handlers.add(&run.judge);
                 let purpose = if is_endless(run.over) { Purpose::Unfinished } else { purpose };
-                let failure = purpose.failure_unless(&scenario, &run.judge, run.end, is_excused);
+                let repeatable = Repeatable { scenario: &scenario, runner: &*runner, seed: plan.seed };
+                let is_too_short =
+                    |index: usize| repeatable.is_too_short_for(&scenario.expect[index].claim, (&run).into());
+                let mut is_excused = |index| is_excused(index, &|| is_too_short(index));
+
+                let failure = purpose.failure_unless(&scenario, &run.judge, run.end, &mut is_excused);
                 let told = failure.map(|it| (it.goal(&scenario, &run.judge), it.headline(&scenario, &run)));
                 (counted_events(&*runner, &run.judge, run.events), told)
             }

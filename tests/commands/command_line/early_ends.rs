@@ -83,3 +83,11 @@ fn a_scenario_without_expectations_says_what_was_checked() {
         assert_has(&output(&folder, 0, command), &["the scenario expects nothing", "Holds(ReliableDelivery)"]);
     }
 }
+
+#[test]
+fn a_hunt_does_not_accuse_a_protocol_that_is_only_slow() {
+    let folder = far_member(&format!("{ONE_BROADCAST}, faults: [], {VALIDITY}"));
+    folder.change("it.ron", "150ms", "60s");
+
+    assert_has(&output(&folder, 0, "hunt it.ron --runs 5"), &["CHECKED Holds(BroadcastValidity)"]);
+}
