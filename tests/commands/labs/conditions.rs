@@ -92,6 +92,10 @@ fn a_function_in_python_cannot_pass_by_accident() {
         ("assert (total == 20, 'too much')", 1, "is always true"),
         ("assert (it == 20 for it in [total])", 1, "write all(..)"),
         ("check(total)\ndef check(total): assert (total == 20, 'too much')", 1, "in check, is always true"),
+        ("assert Box().ok\nclass Box:\n    def ok(self): return False", 1, "write ok()"),
+        ("return all(it.ok for it in [Box()])\nclass Box:\n    def ok(self): return False", 1, "write ok()"),
+        ("assert total > 0; fair(total)\ndef fair(total): return total == 20", 1, "does not use the result"),
+        ("check(total)\ndef check(total): assert total == 20; yield", 1, "found None"),
         ("return True\n@condition\ndef money_is_conserved(nodes): return True", 3, "two conditions are called"),
     ];
     each_says("accident", Language::Python, PYTHON_ASSERTION, &cases);
@@ -104,6 +108,8 @@ fn a_function_in_python_can_assert_elsewhere_and_print() {
         ("check(total)\ndef check(total): assert total == 20, 'too' + ' much'", 1, "): too much"),
         ("return check(total)\ndef check(total): assert total < 30", 0, "held money"),
         ("for coin in in_flight: check(coin)\ndef check(coin): assert coin.amount == 1", 0, "held money"),
+        ("assert Box().ok\nclass Box:\n    @property\n    def ok(self): return True", 0, "held money"),
+        ("assert nodes['ann'].balance\nclass Box:\n    def balance(self): pass", 0, "held money"),
         ("print('total', total); return total == 20", 1, "it printed: total 21"),
     ];
     each_says("elsewhere", Language::Python, PYTHON_ASSERTION, &cases);
