@@ -149,6 +149,11 @@ impl<'a> SearchReport<'a> {
             lines.extend(of_standing.flat_map(|verdict| hung(head, &verdict.text)));
         }
         lines.extend(self.omissions.iter().flat_map(|omission| hung(UNCHECKED_HEAD, omission)));
+        if self.report.looked_at_clocks > 0 && self.scenario.exploration.bounds.ticks == Some(0) {
+            let advice = r#"to let them advance, add for example explore: (ticks: 2, tick: "1s")"#;
+            lines
+                .extend(hung(UNCHECKED_HEAD, &format!("what depends on the time: all clocks stood still; {advice}")));
+        }
         lines.extend(self.excluded.iter().flat_map(|note| hung("  NOTE  ", note)));
         lines
     }

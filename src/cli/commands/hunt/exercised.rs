@@ -55,7 +55,7 @@ impl Exercised {
             lines.extend(hung("NEVER RAN  ", &format!("the handlers for {}", self.idle_handlers.join(", "))));
         }
         for name in &self.unused_conditions {
-            let advice = format!("to check it, add Always({name:?}) to `expect`");
+            let advice = format!("add Always({name:?}) to `expect`, or Eventually(that: {name:?}) if it is a goal");
             lines.extend(hung("NOT USED  ", &format!("the condition {name}; {advice}")));
         }
         for goal in &self.unreached_goals {

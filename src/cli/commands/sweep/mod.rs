@@ -118,7 +118,7 @@ pub fn sweep(invocation: &Invocation, sweep: &Sweep) -> Result<Exit, CliError> {
     let report = SweepReport { printer: &invocation.printer, header: &header, swept: &swept, in_file, doubt };
     report.print(sweep.format)?;
     if ended != Ended::Interrupted {
-        message!("{}", hung("CHECKED  ", &plain(&checked(prepared, asked.seeds.start))).join("\n"));
+        message!("{}", hung("CHECKED  ", &plain(&checked(prepared, &swept, asked.seeds.start))).join("\n"));
     }
     print_outcomes(&tally);
     for note in tally.notes().into_iter().chain(unchecked_note(&scenario)) {
@@ -138,12 +138,13 @@ pub fn sweep(invocation: &Invocation, sweep: &Sweep) -> Result<Exit, CliError> {
 }
 
 /// Says what each seed was checked for. If the scenario expects nothing, the run of `seed` shows which properties apply.
-fn checked((scenario, runner): (&Scenario, &dyn Runner), seed: u64) -> String {
+fn checked((scenario, runner): (&Scenario, &dyn Runner), swept: &Swept, seed: u64) -> String {
     let required = scenario.expect.iter().filter(|expectation| !is_plot(scenario, &expectation.claim));
     let texts: Vec<&str> = required.map(|expectation| expectation.text.as_str()).collect();
 
     if !texts.is_empty() {
-        return texts.join(", ");
+        let is_complete = swept.gaps().is_empty() && swept.stopped().next().is_none();
+        return texts.join(", ") + if is_complete { "" } else { ", except where a seed was not judged" };
     }
     if !scenario.expect.is_empty() {
         return "nothing: all expectations are in Plot(..), and a missed plot is no failure".to_owned();
