@@ -24,7 +24,9 @@ mod tests;
 use crate::gauges::Gauges;
 use crate::moments::booted;
 use crate::story::questions::{comes_up, frequency};
-use crate::story::verdicts::{caveats, is_allowed, judgements, lesson, remarks, shown_violations, unjudged};
+use crate::story::verdicts::{
+    caveats, is_allowed, judgements, lesson, remarks, shown_violations, unjudged_without_plot,
+};
 use crate::story::{StoryParts, setting};
 use broken::{Alarm, Broken};
 use clocks::ClockSetting;
@@ -172,7 +174,8 @@ impl Film {
         let cluster = trace.cluster();
         let verdicts =
             judgements(scenario, rulings, opened, false).into_iter().map(|it| (word(it.standing), it.text()));
-        let verdicts = unjudged(scenario, rulings).into_iter().map(|text| ("unjudged", text)).chain(verdicts);
+        let verdicts =
+            unjudged_without_plot(scenario, rulings).into_iter().map(|text| ("unjudged", text)).chain(verdicts);
 
         let mut notes = remarks(scenario, rulings);
         if !is_changed(scenario) && !is_logged(scenario) && opened.session.panic().is_none() {

@@ -3,7 +3,9 @@
 use super::StoryParts;
 use super::setting::{in_words, own_introduction};
 use super::stamps::stamped_events;
-use super::verdicts::{affirmed, caveats, judgements, lesson, own_tests, remarks, shown_violations, unjudged};
+use super::verdicts::{
+    affirmed, caveats, judgements, lesson, own_tests, remarks, shown_violations, unjudged_without_plot,
+};
 use crate::commands::{RunCommand, ScenarioCommand, with_variant};
 use pessimist_check::{Claim, Judge, Measure, Property, Question, Ruling, Skip, Verdict, Violation};
 use pessimist_explain::{Glyphs, Posed, Printed, Report, RunIndex};
@@ -166,7 +168,7 @@ impl TerminalStory<'_> {
         if findings.intro.is_none() && !verbose {
             findings.verdicts.extend(own_tests(scenario, rulings));
         }
-        findings.unjudged = unjudged(scenario, rulings);
+        findings.unjudged = unjudged_without_plot(scenario, rulings);
         findings.notes = remarks(scenario, rulings);
         if self.source == RunSource::Scenario && opened.session.panic().is_none() {
             findings.notes.extend(caveats(scenario, &opened.judge));

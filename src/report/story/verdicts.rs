@@ -237,11 +237,17 @@ fn kept_parts(property: Property, opened: &RecordedRun, verbose: bool) -> Vec<Ju
     all
 }
 
-/// Returns the expectations that are neither met nor broken, each with the reason. Those that only describe the plot are left out.
-pub fn unjudged(scenario: &Scenario, rulings: &[(Ruling, Verdict)]) -> Vec<String> {
+/// Like [`unjudged`], but without the expectations that only describe the plot.
+pub fn unjudged_without_plot(scenario: &Scenario, rulings: &[(Ruling, Verdict)]) -> Vec<String> {
+    let mut of_protocol = rulings.to_vec();
+    of_protocol.retain(|(_, verdict)| !is_only_plot(scenario, &verdict.claim));
+    unjudged(&of_protocol)
+}
+
+/// Returns the expectations that are neither met nor broken, each with the reason.
+pub fn unjudged(rulings: &[(Ruling, Verdict)]) -> Vec<String> {
     let unjudged = rulings.iter().filter(|(ruling, _)| !matches!(ruling, Ruling::Held | Ruling::Broken));
     unjudged
-        .filter(|(_, verdict)| !is_only_plot(scenario, &verdict.claim))
         .map(|(_, verdict)| match verdict.claim {
             Claim::Holds(property) | Claim::Violated(property) => format!("{property}: {}", verdict.text),
             _ => verdict.text.clone(),

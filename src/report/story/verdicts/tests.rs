@@ -21,7 +21,7 @@ fn check(name: &str, variant: Option<&str>) -> usize {
     let findings = Findings {
         questions: posed(&scenario, &opened),
         verdicts: judgements(&scenario, &rulings, &opened, false),
-        unjudged: unjudged(&scenario, &rulings),
+        unjudged: unjudged(&rulings),
         breaches: breaches(&scenario, &rulings, judge, &violations),
         ..Findings::default()
     };
