@@ -150,7 +150,12 @@ fn a_search_says_what_it_has_left_out() {
     search(0, r#""s""#, all, &["can overtake", "these bounds NOT CHECKED faults of disks"]);
 
     let unreached = r#"explore: (timeouts: 0, crashes: 1, depth: 1, eventually: [Ok("r")])"#;
-    search(4, r#""s""#, unreached, &[r#"NOT JUDGED Ok("r"): no run reaches it"#, "their receiver is down"]);
+    search(
+        4,
+        r#""s""#,
+        unreached,
+        &[r#"NOT JUDGED Ok("r"): within the limits of this search, no run ends"#, "stays down"],
+    );
 
     let crashes = r#"faults: [(at: "9ms", do: Crash("s")), (at: "9ms", do: Crash("t"))]"#;
     let fields = format!(

@@ -56,7 +56,7 @@ fn a_reduction_skips_steps_but_no_states() {
 }
 
 /// If nodes are equal, one state represents up to six. If they are not, the search detects it: Raft's clients ask the
-/// first server first.
+/// servers in their order, and the first general begins.
 #[test]
 #[ignore = "slow"]
 fn symmetry_gives_the_same_result_with_fewer_states() {
@@ -72,7 +72,10 @@ fn symmetry_gives_the_same_result_with_fewer_states() {
                 assert!((least..=plain.states).contains(&folded.states), "{name} {variant:?}: {}", folded.states);
                 alike += u64::from(folded.states < plain.states);
             }
-            Err(flaw) => assert_eq!((flaw, *name), (Flaw::NotAlike, "raft/search")),
+            Err(flaw) => {
+                assert_eq!(flaw, Flaw::NotAlike, "{name}");
+                assert!(["raft/search", "start/search-two-generals"].contains(name), "{name} {variant:?}");
+            }
         }
     }
     assert!(alike > 0, "no model had equal nodes");
