@@ -138,7 +138,7 @@ impl Writes {
             count => format!("{count} acknowledged writes are gone; the first is {what}"),
         };
         let why = match &first.op {
-            Op::Append(..) => "no node has it in its list at the end",
+            Op::Append(..) => "no node shows it at the end",
             Op::Put(key, _) if self.overwriting.get(key).is_some_and(|writes| writes.contains(&first.id)) => {
                 "no node holds it at the end, and no write that began after it replaced it"
             }
