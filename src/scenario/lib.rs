@@ -39,7 +39,9 @@ pub use additions::Additions;
 pub use changes::{
     BRANCH_HEADING, Change, expecting_no_violation, fault_entries, has_later_requests, is_changed, workload_rules,
 };
-pub use exclusions::{can_lose_messages, exclusion_note, exclusions_for, search_exclusion_note};
+pub use exclusions::{
+    can_lose_messages, exclusion_note, exclusions_for, search_exclusion_note, shrunk_exclusion_note,
+};
 pub use faults::FAULTS_HELP;
 pub use fields::{
     choices, inherited_assignments, intro, invariant, is_regression_test, lesson, named_kinds, only_for_searches,

@@ -39,6 +39,18 @@ fn a_note_has_one_sentence_for_each_guarantee() {
 }
 
 #[test]
+fn a_loss_that_shrinking_has_removed_is_not_noted() {
+    let with = |faults: &str| {
+        let start = r#"Scenario(title: "t", until: "1s", protocol: RicartAgrawala(), cluster: {"node": ["a", "b"]}"#;
+        prepared(&format!("{start}, faults: [{faults}])")).unwrap()
+    };
+    let ((found, runner), (shrunk, _)) = (with(r#"(at: "1ms", do: Cut(All))"#), with(""));
+
+    assert!(pessimist_scenario::shrunk_exclusion_note(&found, &found, runner.as_ref()).is_some());
+    assert_eq!(pessimist_scenario::shrunk_exclusion_note(&found, &shrunk, runner.as_ref()), None);
+}
+
+#[test]
 fn each_exclusion_quotes_an_essay_and_is_noted_only_in_a_storm_that_ignores_it() {
     let essays = essays(&Path::new(env!("CARGO_MANIFEST_DIR")).join("src/protocols"));
     let mut models = model::all(&Registry::standard());

@@ -23,7 +23,7 @@ use pessimist_node::describe_failure;
 use pessimist_report::with_variant;
 use pessimist_scenario::{
     Expectation, RecordedRun, Registry, Runner, Scenario, exclusion_note, expecting_no_violation, is_plot,
-    only_for_searches,
+    only_for_searches, shrunk_exclusion_note,
 };
 use pessimist_trace::{count_of, grouped, hung};
 use serde_json::json;
@@ -109,7 +109,11 @@ pub fn hunt(invocation: &Invocation, hunt: &Hunt, test: &TestOption) -> Result<E
 
     let find = details.find.as_ref();
     let shrunk = find.and_then(|find| interruptible(|| pool.install(|| shrink(registry, find))));
-    let excluded = exclusion_note(find.map_or(&scenario, |find| &find.scenario), runner.as_ref());
+    let small = shrunk.as_ref().and_then(|shrunk| Scenario::parse(&scenario.name, &shrunk.text, None).ok());
+    let excluded = match (find, small) {
+        (Some(find), Some(small)) => shrunk_exclusion_note(&find.scenario, &small, runner.as_ref()),
+        _ => exclusion_note(find.map_or(&scenario, |find| &find.scenario), runner.as_ref()),
+    };
     let notes = [excluded, find.and_then(|find| find.late_note.clone()), details.leader_note.clone()];
     let mut notes: Vec<String> = notes.into_iter().flatten().collect();
     if find.is_none() && !hunted.is_interrupted {
