@@ -2,7 +2,8 @@
 
 use super::Judge;
 use crate::claim::Claim;
-use pessimist_node::{EventId, FactKind, SimSpan, SimTime};
+use pessimist_node::{EventId, FactKind, OperationId, SimSpan, SimTime};
+use std::collections::BTreeSet;
 
 /// The reason why a planned fault or repair never happened, or did nothing.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -90,23 +91,23 @@ pub struct RunDetails {
 pub struct TooShort {
     /// The claim.
     pub claim: Claim,
-    /// The reason why it is not judged, with what is missing at the end.
-    pub reason: String,
+    /// The acknowledged writes that the longer run has lost too. The others were only on their way.
+    pub lost: Option<BTreeSet<OperationId>>,
     /// An end at which it is true.
     pub until: SimTime,
 }
 
 impl TooShort {
-    /// `at_the_end` is the verdict that the claim has in the short run.
-    pub fn new(claim: Claim, at_the_end: String, until: SimTime) -> Self {
-        TooShort { claim, reason: format!("the run ends too early to tell. So far: {at_the_end}"), until }
+    /// `longer` has seen the run in which the claim is true.
+    pub fn new(claim: Claim, longer: &Judge, until: SimTime) -> Self {
+        TooShort { claim, lost: longer.lost_operations(), until }
     }
 }
 
 impl RunDetails {
     /// Returns why a claim is not judged, if the run was too short for it.
     pub(crate) fn excuse(&self, claim: &Claim) -> Option<String> {
-        self.too_short.iter().find(|found| found.claim == *claim).map(|found| found.reason.clone())
+        self.too_short.iter().any(|found| found.claim == *claim).then(|| "the run ends too early to tell".to_owned())
     }
 }
 

@@ -71,8 +71,7 @@ impl Repeatable<'_> {
             let Some(longer) = (!waiting.is_empty()).then(|| self.run_on(run, factor)).flatten() else { break };
 
             for claim in waiting.extract_if(.., |claim| holds(&longer, claim)) {
-                let at_the_end = run.judge.verdict(claim, run.end).text;
-                found.push(TooShort::new(claim.clone(), at_the_end, rounded_up(longer.end)));
+                found.push(TooShort::new(claim.clone(), &longer.judge, rounded_up(longer.end)));
             }
             if longer.over != StopReason::Until {
                 break;

@@ -16,7 +16,7 @@ mod violations;
 
 pub use terminal::{RunSource, TerminalStory};
 
-use pessimist_check::{Claim, Ruling, Verdict, Violation};
+use pessimist_check::{Claim, Ruling, Verdict, Violation, run_details};
 use pessimist_explain::{Findings, Posed, RunIndex, SHORT_LESSON, Scene, Story, StoryInput};
 use pessimist_node::{EventId, SimTime};
 use pessimist_scenario::{RecordedRun, Scenario};
@@ -46,7 +46,10 @@ impl StoryParts {
     ) -> Self {
         let mut parts = StoryParts::without_scenario(opened.session.end());
         parts.input.from_start = setting::from_start(&scenario.plan);
-        parts.input.lost = opened.judge.lost_operations();
+        parts.input.lost = match run_details(&opened.judge).too_short.last() {
+            Some(too_short) => too_short.lost.clone(),
+            None => opened.judge.lost_operations(),
+        };
         parts.findings.questions = questions::posed(scenario, opened);
         parts.findings.breaches = verdicts::breaches(scenario, rulings, &opened.judge, violations);
         parts.findings.results = expected_notes(opened.session.trace(), rulings);

@@ -27,7 +27,14 @@ fn a_message_in_flight_at_the_end_is_no_failure() {
     let folder = far_member(&format!("{ONE_BROADCAST}, {VALIDITY}"));
 
     let story = output(&folder, 4, "run it.ron");
-    assert_has(&story, &["NOT JUDGED BroadcastValidity", "TOO SHORT", "run it.ron --seed 0 --until 160ms"]);
+    assert_has(
+        &story,
+        &[
+            "NOT JUDGED BroadcastValidity: the run ends too early to tell ",
+            "TOO SHORT",
+            "run it.ron --seed 0 --until 160ms",
+        ],
+    );
     assert!(!story.contains("BROKEN"), "{story}");
     assert_has(&output(&folder, 0, "run it.ron --seed 0 --until 160ms"), &["held BroadcastValidity"]);
 
