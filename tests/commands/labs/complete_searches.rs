@@ -171,7 +171,7 @@ fn a_message_to_oneself_is_neither_lost_nor_duplicated() {
 #[test]
 fn a_search_says_if_the_clocks_stood_still() {
     pessimist_testing::needs_python!();
-    let body = "\n    def boot(self):\n        self.fact('Decided', value=self.now())\n";
+    let body = "\n    def boot(self):\n        self.fact('Decided', value=int(self.now()))\n";
 
     let still = folder("still clocks", body, "expect: [Holds(Agreement)]");
     assert_has(&output(&still, 0, "explore it.ron"), &["NOT CHECKED what depends on the time"]);
