@@ -25,7 +25,7 @@ pub struct Case {
     bounds: String,
 }
 
-/// What the runs of a case have reached.
+/// The states and the failures that occurred in the runs of a case.
 #[derive(Default)]
 pub struct Runs {
     pub states: BTreeSet<(Nodes, Messages)>,
