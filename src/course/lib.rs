@@ -36,6 +36,7 @@ mod sources;
 pub mod starter_crate;
 
 pub use assignment_folder::check::{Checker, Failed, QUICK, Tried};
+pub use assignment_folder::luck::Luck;
 pub use assignment_folder::mutants::{Fate, Mutant};
 pub use assignment_folder::samples::Sample;
 pub use assignment_folder::site::{ASSIGNMENT_PAGE, Published};

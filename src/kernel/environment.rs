@@ -47,6 +47,8 @@ pub struct Environment {
     pub leader: Option<(u64, NodeId)>,
     /// The nodes that lead, each with its term.
     pub leaders: SortedMap<NodeId, u64>,
+    /// The faults that are due, and wait for a leader.
+    pub waiting_for_role: Vec<Firing>,
 }
 
 /// A planned action on the world, which the nodes do not cause themselves. It happens before all other events of the same time.
@@ -91,6 +93,7 @@ impl Environment {
             fresh: SortedMap::new(),
             leader: None,
             leaders: SortedMap::new(),
+            waiting_for_role: Vec::new(),
             plan,
         }
     }

@@ -476,7 +476,10 @@ impl<N: Node> World<N> {
                 self.printed += 1;
                 self.first_now += 1;
             }
-            Fact::BecameLeader { term } => _ = self.environment.leaders.insert(node, term),
+            Fact::BecameLeader { term } => {
+                self.environment.leaders.insert(node, term);
+                self.environment.leader_elected();
+            }
             Fact::BecameFollower { .. } | Fact::BecameCandidate { .. } => _ = self.environment.leaders.remove(&node),
             _ => {}
         }

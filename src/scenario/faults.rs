@@ -127,6 +127,8 @@ A FAULT THAT REPEATS first happens one gap after  from:  so a fault with
 
 TARGETS are chosen when the fault happens. A crashed node is not the Leader, so
   restart it with  lasting:  or with  Restart(Same("label of the crash")).
+  If nobody leads, a fault for Leader, LeaderOf or AFollower waits, and happens
+  as soon as a leader is elected. One that repeats skips this turn instead.
   Random and AnyOf choose a node that is up and not paused. For Restart they
   choose one that is down, for Resume a paused one, and for disks and links any.
   Random is never a client. Itself is the node of the event that triggered this

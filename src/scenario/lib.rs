@@ -59,7 +59,7 @@ pub use language::show::{Layer, Shown};
 pub use language::{contacts, help, prices, schema, words};
 pub use overrides::{DRIFT, MAIN_GROUP, Override, with_overrides};
 pub use pessimist_kernel::can_end;
-pub use plot::{is_plot, without_plot};
+pub use plot::{guards, is_plot, without_plot};
 pub use refusals::workload_entry;
 pub use registry::settings::{Setting, readers, settings_of};
 pub use registry::{

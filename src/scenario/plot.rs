@@ -1,10 +1,18 @@
 //! The plot of a lesson: expectations in `Plot(..)`, which say how its author has planned the run. They are no properties of the protocol.
 //! A run that misses one has not failed. It only loses the texts that explain the planned run.
+//!
+//! A guard, `Sometimes(..)`, is such an expectation too, but a test demands it of at least one of its seeds. Otherwise all its runs could be
+//! empty, and a protocol that does nothing would pass.
 
 use crate::Scenario;
 use crate::text::diagnostic::{Checked, Mistake};
 use crate::text::syntax::{Body, Kind, Node};
 use pessimist_check::Claim;
+
+const GUARD: &str = "Sometimes";
+
+/// The words around a claim that a single run may miss.
+const WRAPPERS: [&str; 2] = ["Plot", GUARD];
 
 /// Returns whether a scenario expects a claim only as a part of its plot.
 pub fn is_plot(scenario: &Scenario, claim: &Claim) -> bool {
@@ -14,24 +22,36 @@ pub fn is_plot(scenario: &Scenario, claim: &Claim) -> bool {
     same.peek().is_some() && same.all(|(_, entry)| planned(entry).is_some())
 }
 
-/// Returns an entry of `expect` without the `Plot` around it. The released enum `Claim` cannot get such a variant.
+/// Returns the indexes of the expectations that at least one seed of a test must meet.
+pub fn guards(scenario: &Scenario) -> Vec<usize> {
+    let is_guard = |entry: &Node| matches!(&entry.kind, Kind::Word(word, _) if word == GUARD);
+    let entries = scenario.tree.list("expect").iter().take(scenario.expect.len()).enumerate();
+
+    entries.filter(|(_, entry)| is_guard(entry)).map(|(index, _)| index).collect()
+}
+
+/// Returns an entry of `expect` without the `Plot` or `Sometimes` around it. The released enum `Claim` cannot get such a variant.
 pub fn without_plot(entry: &Node) -> &Node {
     planned(entry).unwrap_or(entry)
 }
 
-/// Like [`without_plot`], but refuses a `Plot` that does not have exactly one claim.
+/// Like [`without_plot`], but refuses a `Plot` or `Sometimes` that does not have exactly one claim.
 pub(crate) fn claim_of(entry: &Node) -> Checked<&Node> {
     let claim = without_plot(entry);
-    if matches!(&claim.kind, Kind::Word(word, _) if word == "Plot") {
-        let mistake = Mistake::says("expected exactly one claim in Plot(..)").at(claim.head());
-        return Err(mistake.label("give each claim its own Plot(..)"));
+    if let Kind::Word(word, _) = &claim.kind
+        && WRAPPERS.contains(&word.as_str())
+    {
+        let mistake = Mistake::says(format!("expected exactly one claim in {word}(..)")).at(claim.head());
+        return Err(mistake.label(format!("give each claim its own {word}(..)")));
     }
     Ok(claim)
 }
 
 fn planned(entry: &Node) -> Option<&Node> {
     match &entry.kind {
-        Kind::Word(word, Some(Body::Values(claims))) if word == "Plot" && claims.len() == 1 => claims.first(),
+        Kind::Word(word, Some(Body::Values(claims))) if WRAPPERS.contains(&word.as_str()) && claims.len() == 1 => {
+            claims.first()
+        }
         _ => None,
     }
 }

@@ -10,6 +10,8 @@ use std::collections::BTreeSet;
 pub enum Skip {
     /// It is aimed at a leader or a follower, and no node has led in the whole run.
     NoLeader,
+    /// It has waited for a leader from this time until the end.
+    StillWaiting(SimTime),
     /// It found no node at this time, or at any later one.
     NoNode(SimTime),
     /// It waits for a fact that was never reported.
@@ -27,7 +29,7 @@ pub enum Skip {
 impl Skip {
     /// Returns whether the fault was due, and found no node.
     pub fn found_no_node(self) -> bool {
-        matches!(self, Skip::NoLeader | Skip::NoNode(_))
+        matches!(self, Skip::NoLeader | Skip::StillWaiting(_) | Skip::NoNode(_))
     }
 
     /// Returns whether the protocol can be the reason that it was spared a fault. Otherwise only the scenario's author needs to know.
@@ -83,6 +85,24 @@ pub struct RunDetails {
     pub too_short: Vec<TooShort>,
     /// A later end at which a failure that the scenario is meant to show has gone. Its lesson is then not true of this run.
     pub planned_failure_ends: Option<SimTime>,
+    /// The entries of the scenario that came late or never, because a fault had to wait for a leader.
+    pub held_up: HeldUp,
+}
+
+/// The faults that had to wait for a leader, and the entries whose triggers depend on them.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct HeldUp {
+    /// Their labels.
+    pub labels: Vec<String>,
+    /// Whether a fault was still waiting at the end. A run that never had a leader does not count: no wait would have helped it.
+    pub is_still_waiting: bool,
+}
+
+impl HeldUp {
+    pub(crate) fn contains(&self, label: &str) -> bool {
+        self.labels.iter().any(|held_up| held_up == label)
+    }
 }
 
 /// A claim that is false at the end of a run, and true if the run goes on without new faults and requests.

@@ -5,6 +5,7 @@
 
 mod defaults;
 mod end;
+mod held_up;
 mod miss;
 mod omissions;
 mod operations;
@@ -140,6 +141,10 @@ impl Judge {
             return Finding::undecided(reason);
         }
 
+        self.unless_held_up(claim, self.find_claim(claim, end))
+    }
+
+    fn find_claim(&self, claim: &Claim, end: SimTime) -> Finding {
         match claim {
             Claim::Holds(property) => self.find_property(*property),
             Claim::Violated(property) => self.find_property(*property).negated(),

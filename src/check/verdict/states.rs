@@ -58,6 +58,12 @@ impl Judge {
                 if let Some(finding) = self.without_evidence(that, &claim) {
                     return finding;
                 }
+                if let Some((since, within)) = after.zip(within)
+                    && self.ends_before_deadline(since, moment.time, within, end)
+                {
+                    let lack = "a fault had to wait for a leader, so the run ends before this deadline";
+                    return Finding::nothing(&format!("{claim}: "), lack);
+                }
                 let text = match end > moment.time {
                     _ if self.is_quiet => format!("{claim}: not reached, and nothing more can happen{during}"),
                     true => format!("{claim}: not in the remaining {}{during}", brief(end.since(moment.time))),

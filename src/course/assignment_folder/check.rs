@@ -1,6 +1,7 @@
 //! Checks an assignment before it is handed out: the solution passes, the skeleton fails, a test catches each planted mistake, and each
-//! sample gets its points.
+//! sample gets its points. The correct programs must also pass [further seeds](super::luck).
 
+use super::luck::Luck;
 use super::mutants::{Fate, Mutant};
 use super::samples::Sample;
 use super::solution::{ANSWER, Solution, write_program};
@@ -137,6 +138,23 @@ impl Checker<'_> {
             }
         }
         Ok(failures)
+    }
+
+    /// Tests the solution, or else a correct sample, with further seeds.
+    pub fn measure_luck(&self, sample: Option<&Sample>) -> Result<Luck, String> {
+        let (subject, sources) = match sample {
+            Some(sample) => (format!("the sample \"it {}\"", sample.description), &sample.sources),
+            None => (SOLUTION.to_owned(), &self.solution.sources),
+        };
+
+        let mut luck = Luck::default();
+        let started = self.start(&subject, sources, self.answer()?, false)?;
+        for test in self.folder.assignment.exam {
+            luck.add(test, &|share, first_seed| started.take_from(test, share, first_seed));
+        }
+
+        luck.failures.iter().try_for_each(Failed::refuse_script_error)?;
+        Ok(luck)
     }
 
     /// Returns each predicted scenario, with the lines that are right for the solution.
@@ -327,7 +345,12 @@ impl Started {
     /// Runs a test with a share of its seeds. Returns its note, if it passes.
     fn take(&self, test: &'static Test, divisor: u64) -> Result<Option<String>, Failed> {
         let how = if let How::Sweep(seeds) = test.how { How::Sweep(seeds.div_ceil(divisor)) } else { test.how };
-        let taken = take_with_note(&self.lab, &Test { how, ..*test }, 0);
+        self.take_from(test, how, 0)
+    }
+
+    /// Runs a test in another way, and with the seeds from `first_seed` on.
+    fn take_from(&self, test: &'static Test, how: How, first_seed: u64) -> Result<Option<String>, Failed> {
+        let taken = take_with_note(&self.lab, &Test { how, ..*test }, first_seed);
         taken.map_err(|TestFailure { kind, finding }| Failed {
             test,
             finding,

@@ -3,6 +3,7 @@
 pub mod check;
 mod copies;
 mod handout;
+pub mod luck;
 mod mistakes;
 pub mod mutants;
 mod provided;

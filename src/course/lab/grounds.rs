@@ -1,12 +1,42 @@
-//! Explains the failures that only a test has: a fault that never happened, and a leader without a majority.
+//! Explains the failures that only a test has: a fault that never happened, a guard that no seed has met, and a leader without a majority.
 
 use super::short_run::at_option;
 use super::{FailureKind, Finding, Lab, TestFailure, name};
 use pessimist_check::{Judge, UnelectedLeader, skipped_faults};
-use pessimist_scenario::{Scenario, describe_skip};
+use pessimist_explore::Grounds;
+use pessimist_scenario::{CheckedRun, Scenario, describe_skip};
 use pessimist_trace::count_of;
 
 impl Lab {
+    /// Returns the finding for a test whose runs have all missed the same guard or fault. `run` is one of them.
+    pub(super) fn missed_plot(&self, scenario: &Scenario, run: &CheckedRun, grounds: &Grounds) -> TestFailure {
+        match (grounds.missing_fault(), grounds.unmet_guard()) {
+            (Some(index), _) => self.untested(scenario, &run.judge, index),
+            (None, Some(index)) => self.unmet_guard(scenario, run, index),
+            (None, None) => unreachable!("the runs have missed a fault or a guard"),
+        }
+    }
+
+    /// Returns the finding for a test in whose runs the guard with this index was never true.
+    pub(super) fn unmet_guard(&self, scenario: &Scenario, run: &CheckedRun, index: usize) -> TestFailure {
+        let guard = &scenario.expect[index];
+        let mut finding = Finding {
+            headline: "no run of this test gets far enough, so the test shows nothing".to_owned(),
+            details: vec![
+                format!("expected  Sometimes({}): true with at least one seed", guard.text),
+                format!("seen      with the first seed, {}", run.judge.verdict(&guard.claim, run.end).text),
+                "Does your code go on working between the faults, and does it report its facts?".to_owned(),
+            ],
+            ..Finding::default()
+        };
+
+        if self.is_known(&scenario.name) {
+            finding.run = scenario.name.clone();
+            finding.next.push(self.command("view", &scenario.name, ""));
+        }
+        TestFailure::new(FailureKind::NoVerdict, finding)
+    }
+
     /// Returns the finding for a test in whose runs the fault at this position never happened. `judge` is that of one of them.
     pub(super) fn untested(&self, scenario: &Scenario, judge: &Judge, index: usize) -> TestFailure {
         let skipped = skipped_faults(judge).iter().filter(|(other, _)| *other == index);

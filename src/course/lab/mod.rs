@@ -36,7 +36,7 @@ use failures::{differ_only_in_notes, differences, first_difference};
 use pessimist_explore::{Grounds, Purpose, RunFailure, first_failing_seed};
 use pessimist_kernel::Plan;
 use pessimist_program::{Program, locked, with_program};
-use pessimist_scenario::{RecordedRun, Registry, Runner, Scenario, is_regression_test};
+use pessimist_scenario::{CheckedRun, Failure, RecordedRun, Registry, Runner, Scenario, is_regression_test};
 use pessimist_trace::{Digest, Lines};
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -113,9 +113,9 @@ pub(crate) const SLOWER: u64 = 4;
 /// needs. With the simulator's default, a student whose messages multiply would wait minutes for each test.
 const PROGRAM_EVENTS: u32 = 500_000;
 
-/// Minimum number of seeds in which a fault must be missing before its sweep fails. Our choice: with fewer, a correct solution's mark can
-/// depend on the secret.
-const SEEDS_FOR_A_FAULT: u64 = 20;
+/// Minimum number of seeds that must all miss a part of a test's plot before the test fails: a fault, a guard, or something to judge. Our
+/// choice: with fewer, a correct solution's mark can depend on the secret.
+const SEEDS_FOR_A_PLOT: u64 = 20;
 
 impl Lab {
     /// Creates a lab for the crate in this folder, with the hints that the environment sets.
@@ -242,26 +242,28 @@ impl Lab {
     pub(crate) fn run_and_retest(&self, file: &str, seed: Option<u64>) -> Result<(Ran, Passed), TestFailure> {
         let scenario = self.load(file, seed)?;
         let runner = self.prepare(&scenario)?;
+        let may_try_others = seed.is_none() && !is_regression_test(&scenario);
         let seed = scenario.plan.seed;
         let judged = self.within(&name(&scenario, seed), || runner.judge(seed))?;
-        let is_hidden = file.starts_with(HIDDEN) || locked(&self.inherited).contains_key(file);
-        if self.is_exam && is_hidden && Purpose::Test.fails(&scenario, &judged) {
-            self.within(file, || self.feedback(file, Some(seed), 0))??;
-        }
+
         let mut grounds = Grounds::new(&scenario, Purpose::Test);
         judged.iter().for_each(|judged| grounds.add(&scenario, judged));
 
-        let retested = judged.as_ref().map_or(Ok(None), |run| self.retest(&scenario, run))?;
-        if retested.is_none() {
-            self.judged(&scenario, seed, judged)?;
-        }
+        // Another design can miss the plot with the seed that its author has chosen. Then the next seeds decide.
+        let needs_others = may_try_others && !grounds.is_complete() && !Purpose::TestSweep.fails(&scenario, &judged);
+        let retested = if needs_others {
+            self.each_seed(file, seed..seed.saturating_add(SEEDS_FOR_A_PLOT))?;
+            None
+        } else {
+            self.judge_one_run(&scenario, judged)?
+        };
 
         let open = || runner.open(seed, Lines::Digest(Digest::default()), &mut |_, _| true);
         let [opened, again] = [open(), open()].map(|opened| {
             opened.map_err(|failure| self.failed(&failures::seed_option(seed), &scenario, seed, failure))
         });
         let (opened, again) = (opened?, again?);
-        if let Some(index) = grounds.missing_fault() {
+        if let Some(index) = grounds.missing_fault().filter(|_| !needs_others) {
             return Err(self.untested(&scenario, &opened.judge, index));
         }
         let (one, other) = (opened.session.trace(), again.session.trace());
@@ -272,6 +274,26 @@ impl Lab {
             return Ok((Ran { name: name(&scenario, seed), opened }, retested.unwrap_or(Passed::Held(None))));
         }
         Err(self.unrepeatable(&name(&scenario, seed), differences(&opened, &again, first_difference(one, other))))
+    }
+
+    /// Checks the run of a scenario with its own seed. If it is a regression test that passes, returns the result of its hunt.
+    fn judge_one_run(
+        &self,
+        scenario: &Scenario,
+        judged: Result<CheckedRun, Failure>,
+    ) -> Result<Option<Passed>, TestFailure> {
+        let (file, seed) = (scenario.name.as_str(), scenario.plan.seed);
+
+        let is_hidden = file.starts_with(HIDDEN) || locked(&self.inherited).contains_key(file);
+        if self.is_exam && is_hidden && Purpose::Test.fails(scenario, &judged) {
+            self.within(file, || self.feedback(file, Some(seed), 0))??;
+        }
+
+        let retested = judged.as_ref().map_or(Ok(None), |run| self.retest(scenario, run))?;
+        if retested.is_none() {
+            self.judged(scenario, seed, judged)?;
+        }
+        Ok(retested)
     }
 
     /// Runs a scenario with many seeds and reports the lowest one that fails. A scenario with the field `hunt` gets a [hunt](Lab::hunt).
@@ -312,17 +334,21 @@ impl Lab {
             return Ok(());
         }
 
-        // An expectation may have nothing to judge for some seeds, but not for all.
-        let is_idle = count > 0 && !locked(&grounds).unjudged().is_empty();
-        let Some(seed) = first.or(is_idle.then_some(start)) else {
-            let Some(index) = locked(&grounds).missing_fault() else { return Ok(()) };
-            let more = start..start.saturating_add(SEEDS_FOR_A_FAULT);
-            if count < more.end - start {
-                return self.each_seed(file, more);
-            }
-            let judged = runner.judge(start).map_err(|failure| cannot_be_run(file, &failure.to_string()))?;
-            return Err(self.untested(&scenario, &judged.judge, index));
-        };
+        // Some seeds may miss the plot, but not all.
+        let grounds = locked(&grounds);
+        if first.is_none() && (count == 0 || grounds.is_complete()) {
+            return Ok(());
+        }
+        let more = start..start.saturating_add(SEEDS_FOR_A_PLOT);
+        if first.is_none() && seeds.end < more.end {
+            return self.each_seed(file, more);
+        }
+        if first.is_none() && grounds.unjudged().is_empty() {
+            let run = runner.judge(start).map_err(|failure| cannot_be_run(file, &failure.to_string()))?;
+            return Err(self.missed_plot(&scenario, &run, &grounds));
+        }
+
+        let seed = first.unwrap_or(start);
         if self.is_exam {
             self.within(&which, || self.feedback(file, first, count))??;
         } else {

@@ -1,6 +1,6 @@
 //! Runs a [script](crate::scripts) with its seeds.
 
-use super::{Lab, SEEDS_FOR_A_FAULT, TestFailure, cannot_be_run};
+use super::{Lab, SEEDS_FOR_A_PLOT, TestFailure, cannot_be_run};
 use crate::assignments::How;
 use crate::programs::files::{entries, read_text};
 use crate::scripts::LIBRARY;
@@ -52,13 +52,20 @@ impl Lab {
         if count > self.most_seeds {
             return Ok(());
         }
-        let is_untested = locked(&grounds).missing_fault().is_some();
-        if is_untested && how != How::Run && count < SEEDS_FOR_A_FAULT {
-            return self.script(name, How::Sweep(SEEDS_FOR_A_FAULT), first);
+
+        // Some seeds may miss the plot, but not all.
+        let grounds = locked(&grounds);
+        if grounds.is_complete() {
+            return Ok(());
         }
-        match is_untested || !locked(&grounds).unjudged().is_empty() {
-            true => Err(self.script_failure(&script, seeds.start, self.drive(&script, seeds.start))),
-            false => Ok(()),
+        if count < SEEDS_FOR_A_PLOT {
+            return self.script(name, How::Sweep(SEEDS_FOR_A_PLOT), first);
+        }
+
+        let driven = self.drive(&script, first);
+        match (&driven.judged, grounds.unmet_guard()) {
+            (Some(Ok(run)), Some(index)) => Err(self.unmet_guard(base, run, index)),
+            _ => Err(self.script_failure(&script, first, driven)),
         }
     }
 

@@ -184,7 +184,7 @@ impl<'a> Driver<'a> {
         let cluster = &self.base.plan.cluster;
         let items: Vec<Json> = match request {
             Request::Start { fields, within } => return self.start(&fields, within).map(|time| json!(time.0)),
-            Request::Fault { fields } => return self.add("faults", &fields).map(|_| Json::Null),
+            Request::Fault { fields } => return self.cause_fault(&fields).map(|()| Json::Null),
             Request::Wait { nanoseconds, until } => return self.wait(nanoseconds, until).map(|()| Json::Null),
             Request::Size { node } => {
                 let unknown = || format!("there is no node {node:?}\naccepted: {}", cluster.names().join(" "));
@@ -218,6 +218,20 @@ impl<'a> Driver<'a> {
         self.open.insert(operation, call);
         within.map_or(Ok(()), |within| self.wait(within, Some(vec![call])))?;
         Ok(started)
+    }
+
+    /// Adds a fault, and waits until it has happened: one that aims at a role needs a leader.
+    fn cause_fault(&mut self, fields: &str) -> Result<(), Refusal> {
+        self.add("faults", fields)?;
+
+        while self.run.is_waiting_for_role() {
+            // The protocol has had the rest of the scenario's time, so this is its failure, and no mistake of the script.
+            if self.now >= self.limit {
+                return Err(Refusal::RunHasFailed);
+            }
+            self.advance(self.run.next_time().min(self.limit))?;
+        }
+        Ok(())
     }
 
     /// Adds an entry and lets it happen. Returns its number, if it is an operation.

@@ -4,7 +4,7 @@ use super::Purpose;
 use pessimist_check::{
     Claim, Judge, Measure, Property, Ruling, Skip, UnelectedLeader, skipped_faults, unelected_leader,
 };
-use pessimist_scenario::{CheckedRun, Scenario, describe_skip, is_plot, is_regression_test};
+use pessimist_scenario::{CheckedRun, Scenario, describe_skip, guards, is_plot, is_regression_test};
 use pessimist_trace::count_of;
 
 /// The evidence that the runs of a scenario have given so far. It does not depend on their order.
@@ -13,6 +13,8 @@ pub struct Grounds {
     purpose: Purpose,
     /// The indexes of the expectations that no run has judged.
     unjudged: Vec<usize>,
+    /// The indexes of the guards that no run has met.
+    unmet: Vec<usize>,
     /// The indexes of the faults that were missing in every run; `None` before the first. A regression test needs none of its faults.
     missing: Option<Vec<usize>>,
 }
@@ -24,6 +26,7 @@ impl Grounds {
             unjudged: (0..scenario.expect.len())
                 .filter(|index| !is_plot(scenario, &scenario.expect[*index].claim))
                 .collect(),
+            unmet: guards(scenario),
             missing: is_regression_test(scenario).then(Vec::new),
         }
     }
@@ -31,6 +34,7 @@ impl Grounds {
     pub fn add(&mut self, scenario: &Scenario, run: &CheckedRun) {
         let ruling = |index: usize| self.purpose.ruling(&scenario.expect[index].claim, &run.judge, run.end);
         self.unjudged.retain(|index| ruling(*index) == Ruling::NothingToJudge);
+        self.unmet.retain(|index| !run.judge.verdict(&scenario.expect[*index].claim, run.end).holds);
 
         let missing: Vec<usize> = missing_faults(&run.judge).map(|(index, _)| index).collect();
         self.missing.get_or_insert_with(|| missing.clone()).retain(|index| missing.contains(index));
@@ -39,6 +43,16 @@ impl Grounds {
     /// Returns the indexes of the expectations that no run has judged.
     pub fn unjudged(&self) -> &[usize] {
         &self.unjudged
+    }
+
+    /// Returns whether the runs have tested all that the scenario plans.
+    pub fn is_complete(&self) -> bool {
+        self.unjudged.is_empty() && self.unmet.is_empty() && self.missing_fault().is_none()
+    }
+
+    /// Returns the index of the first guard that no run has met.
+    pub fn unmet_guard(&self) -> Option<usize> {
+        self.unmet.first().copied()
     }
 
     /// Returns the index of the first fault that has happened in no run.
@@ -52,6 +66,14 @@ pub fn missed_plot(scenario: &Scenario, run: &CheckedRun) -> Option<String> {
     let plot = scenario.expect.iter().filter(|expectation| is_plot(scenario, &expectation.claim));
     let mut verdicts = plot.map(|expectation| run.judge.verdict(&expectation.claim, run.end));
     verdicts.find(|verdict| !verdict.holds).map(|verdict| verdict.text)
+}
+
+/// Describes the guards that a run has missed, for a sweep in which all runs have missed them.
+pub(crate) fn unmet_guards(scenario: &Scenario, run: &CheckedRun) -> Vec<String> {
+    let all = guards(scenario).into_iter().map(|index| &scenario.expect[index]);
+    let unmet = all.filter(|guard| !run.judge.verdict(&guard.claim, run.end).holds);
+
+    unmet.map(|guard| format!("no seed meets Sometimes({}), so a test with these seeds fails", guard.text)).collect()
 }
 
 /// Describes why a test would reject this run, even if it meets all expectations.

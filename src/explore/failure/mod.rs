@@ -7,6 +7,7 @@ mod lines;
 mod too_short;
 
 pub use checked::without_expectations;
+pub(crate) use grounds::unmet_guards;
 pub use grounds::{Grounds, leader_note, missed_plot, test_notes, waiting_faults};
 pub use lines::{Unjudged, broken_expectation, broken_promise, failure_of, unjudged};
 pub use too_short::{Repeatable, is_excused, is_only_too_short, needed_end};

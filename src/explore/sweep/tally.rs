@@ -1,7 +1,7 @@
 //! Counts that a sweep's file does not store: the outcomes of its runs, and the notes about them.
 
 use super::Run;
-use crate::failure::{leader_note, missed_plot, waiting_faults};
+use crate::failure::{leader_note, missed_plot, unmet_guards, waiting_faults};
 use pessimist_check::Skip;
 use pessimist_check::{outcomes, run_details};
 use pessimist_kernel::{NodeSelector, Rule, Trigger};
@@ -23,8 +23,8 @@ pub struct Tally {
     missed_faults: Noted,
     unelected: Noted,
     missed_plots: Noted,
-    /// The faults that have done nothing in any run; `None` before the first.
-    waiting_faults: Option<Vec<String>>,
+    /// The notes that every run has had, about faults that did nothing and guards that it missed; `None` before the first run.
+    untested: Option<Vec<String>>,
     /// The same for handlers, if coverage is measured.
     idle_handlers: Option<Vec<String>>,
 }
@@ -35,7 +35,7 @@ pub(super) struct Notes {
     missed_fault: Option<String>,
     unelected: Option<String>,
     missed_plot: Option<String>,
-    waiting_faults: Vec<String>,
+    untested: Vec<String>,
     idle_handlers: Option<Vec<String>>,
 }
 
@@ -46,7 +46,7 @@ impl Notes {
             missed_fault: skip_notes(scenario, &run.judge, Skip::found_no_node).into_iter().next(),
             unelected: leader_note(scenario, &run.judge),
             missed_plot: missed_plot(scenario, run),
-            waiting_faults: [waiting_faults(scenario, &run.judge), idle].concat(),
+            untested: [waiting_faults(scenario, &run.judge), idle, unmet_guards(scenario, run)].concat(),
             idle_handlers: run_details(&run.judge).idle_handlers.clone(),
         }
     }
@@ -101,11 +101,11 @@ impl Tally {
             }
         }
 
-        let Notes { missed_fault, unelected, missed_plot, waiting_faults, idle_handlers } = &run.notes;
+        let Notes { missed_fault, unelected, missed_plot, untested, idle_handlers } = &run.notes;
         self.missed_faults.add(run.seed, missed_fault.as_ref());
         self.unelected.add(run.seed, unelected.as_ref());
         self.missed_plots.add(run.seed, missed_plot.as_ref());
-        self.waiting_faults.get_or_insert_with(|| waiting_faults.clone()).retain(|it| waiting_faults.contains(it));
+        self.untested.get_or_insert_with(|| untested.clone()).retain(|it| untested.contains(it));
         if let Some(idle) = idle_handlers {
             self.idle_handlers.get_or_insert_with(|| idle.clone()).retain(|it| idle.contains(it));
         }
@@ -127,7 +127,7 @@ impl Tally {
 
     /// Describes the faults that did not happen, the leaders without a majority, and the handlers that never ran.
     pub fn notes(&self) -> Vec<String> {
-        let mut notes = self.waiting_faults.clone().unwrap_or_default();
+        let mut notes = self.untested.clone().unwrap_or_default();
         notes.extend(self.missed_faults.describe("a fault found no node"));
         notes.extend(self.unelected.describe("a node leads without a majority"));
         if let Some(idle) = self.idle_handlers.as_ref().filter(|idle| !idle.is_empty()) {

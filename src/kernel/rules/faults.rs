@@ -85,9 +85,17 @@ impl<N: Node> World<N> {
     fn begin_fault<S: Sink<N>>(&mut self, firing: Firing, sink: &mut S) {
         let (rule, event) = (firing.rule, EventId(self.events));
         let World { environment, processes, .. } = self;
+        let drawn = environment.rules[rule].drawn;
+
         let Some((fault, lasting)) = environment.draw_fault(firing, &|node| processes[node.index()].standing())
         else {
             environment.rules[rule].missed.get_or_insert(environment.now);
+            if environment.must_wait_for_role(rule) {
+                // With the same draws, `OneOf` chooses the same fault again.
+                environment.rules[rule].drawn = drawn;
+                environment.rules[rule].has_waited = true;
+                environment.waiting_for_role.push(firing);
+            }
             return;
         };
 

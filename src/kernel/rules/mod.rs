@@ -4,6 +4,7 @@ pub mod actions;
 pub mod calm;
 pub mod faults;
 pub mod in_force;
+pub mod roles;
 pub mod selection;
 pub mod triggers;
 pub mod workload;

@@ -20,8 +20,10 @@ pub struct RuleState {
     pub applied: u32,
     /// How often it has applied without an effect, such as a pause of a node that is down.
     pub idle: u32,
-    /// The first time at which its fault found nothing to affect.
+    /// The first time at which its fault found nothing to affect, or began to wait for a leader.
     pub missed: Option<SimTime>,
+    /// Whether its fault has had to wait for a leader.
+    pub has_waited: bool,
     /// The node that the rule affected last.
     pub hit: Option<NodeId>,
 }

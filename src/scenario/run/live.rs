@@ -5,7 +5,7 @@ use super::prepared::{Beside, Witness, concluded, note_idle_handlers};
 use super::runner::{CheckedRun, Failure, caught};
 use super::turns::{Resume, is_round_over};
 use pessimist_check::{Judge, set_observed};
-use pessimist_kernel::{Plan, Rule, StopReason, World, add_rule, is_quiet, keep_open, next_time};
+use pessimist_kernel::{Plan, Rule, StopReason, World, add_rule, is_quiet, keep_open, next_time, waits_for_role};
 use pessimist_node::{ErasedConfig, Event, Fact, Kinds, Node, NodeId, OperationId, SimTime, Sink, What, wire_size};
 use pessimist_trace::{Tree, tree_of};
 use std::sync::Arc;
@@ -20,6 +20,9 @@ pub trait LiveRun {
 
     /// Adds a rule that applies once, at a time before the next event. Returns the number that its operation gets, if it has one.
     fn add(&mut self, rule: Rule) -> OperationId;
+
+    /// Returns whether the fault that was added last is waiting for a leader.
+    fn is_waiting_for_role(&self) -> bool;
 
     /// Returns the judge of the events so far. It has not seen conditions about states and messages.
     fn judge(&self) -> &Judge;
@@ -195,6 +198,11 @@ impl<N: Node> LiveRun for Live<N> {
 
     fn add(&mut self, rule: Rule) -> OperationId {
         add_rule(&mut self.stepper.world, rule)
+    }
+
+    fn is_waiting_for_role(&self) -> bool {
+        let world = &self.stepper.world;
+        world.plan().rules.len().checked_sub(1).is_some_and(|last| waits_for_role(world, last))
     }
 
     fn judge(&self) -> &Judge {

@@ -5,8 +5,8 @@ use pessimist_check::{
     FaultOrigin, Judge, Skip, run_details_mut, set_fault_origins, set_skipped_faults, skipped_faults,
 };
 use pessimist_kernel::{
-    Action, LinkAction, LinkSelector, NodeAction, NodeSelector, Occurrence, Pattern, Rule, RuleState, Trigger, World,
-    breaks, clock_reads, occurrences, rule_state, skipped_steps,
+    Action, LinkAction, LinkSelector, NodeAction, NodeSelector, Occurrence, Pattern, Rule, RuleId, RuleState,
+    Trigger, World, aims_at_role, breaks, clock_reads, occurrences, rule_state, skipped_steps,
 };
 use pessimist_node::{ClockChange, Node, NodeId};
 use pessimist_trace::cut;
@@ -30,6 +30,11 @@ pub(super) fn note_planned_faults<N: Node>(world: &World<N>, judge: &mut Judge) 
     let rules = world.plan().rules.iter().enumerate();
     let skipped = rules.filter_map(|(id, rule)| Some((id, skip(rule, rule_state(world, id), has_had_leader, node)?)));
     set_skipped_faults(judge, skipped.collect());
+
+    let is_still_waiting = skipped_faults(judge).iter().any(|(_, skip)| matches!(skip, Skip::StillWaiting(_)));
+    let held_up = &mut run_details_mut(judge).held_up;
+    held_up.labels = held_up_labels(world);
+    held_up.is_still_waiting = is_still_waiting;
 }
 
 fn skip(rule: &Rule, state: RuleState, has_had_leader: bool, any_node: NodeId) -> Option<Skip> {
@@ -42,8 +47,9 @@ fn skip(rule: &Rule, state: RuleState, has_had_leader: bool, any_node: NodeId) -
     let names_its_node = matches!(rule.action, Action::Node(_, NodeSelector::Node(_)));
     match (&rule.trigger, state.missed) {
         // A nemesis can have applied its other faults.
-        _ if is_fault && was_due && !has_had_leader && needs_leader(&rule.action) => Some(Skip::NoLeader),
+        _ if is_fault && was_due && !has_had_leader && aims_at_role(&rule.action) => Some(Skip::NoLeader),
         _ if state.applied > state.idle => None,
+        (_, Some(time)) if state.has_waited && state.applied == 0 => Some(Skip::StillWaiting(time)),
         (_, Some(time)) if !is_fault || names_its_node || state.idle > 0 => Some(Skip::NoEffect(time)),
         (_, Some(time)) => Some(Skip::NoNode(time)),
 
@@ -59,22 +65,33 @@ fn skip(rule: &Rule, state: RuleState, has_had_leader: bool, any_node: NodeId) -
     }
 }
 
-fn needs_leader(action: &Action) -> bool {
-    use LinkSelector::{Around, Between, Bridge, Into, MajorityWith, MinorityWith, OneWay, OutOf};
-    match action {
-        Action::Node(_, node)
-        | Action::Link(
-            _,
-            Around(node) | Into(node) | OutOf(node) | MinorityWith(node) | MajorityWith(node) | Bridge(node),
-        ) => is_role(node),
-        Action::Link(_, OneWay(one, other) | Between(one, other)) => is_role(one) || is_role(other),
-        Action::OneOf(menu) => menu.iter().any(|(_, action)| needs_leader(action)),
-        _ => false,
+/// Returns the labels of the faults that had to wait for a leader, and of the entries that wait for those in turn.
+fn held_up_labels<N: Node>(world: &World<N>) -> Vec<String> {
+    let rules = &world.plan().rules;
+    let mut held_up: Vec<RuleId> = (0..rules.len()).filter(|id| rule_state(world, *id).has_waited).collect();
+
+    let mut next = 0;
+    while let Some(&earlier) = held_up.get(next) {
+        let follows = |id: &RuleId| awaited_rule(&rules[*id]) == Some(earlier) && !held_up.contains(id);
+        let followers: Vec<RuleId> = (0..rules.len()).filter(follows).collect();
+        held_up.extend(followers);
+        next += 1;
     }
+
+    held_up.into_iter().filter_map(|id| rules[id].name().map(str::to_owned)).collect()
 }
 
-fn is_role(selector: &NodeSelector) -> bool {
-    matches!(selector, NodeSelector::Leader | NodeSelector::LeaderOf(_) | NodeSelector::AFollower)
+/// Returns the entry whose fault or operation triggers a rule.
+fn awaited_rule(rule: &Rule) -> Option<RuleId> {
+    use Pattern::{Ended, Failed, Fired, Invoked, Returned, Succeeded, TimedOut};
+
+    match rule.trigger {
+        Trigger::On {
+            pattern: Fired(id) | Ended(id) | Invoked(id) | Returned(id) | Succeeded(id) | Failed(id) | TimedOut(id),
+            ..
+        } => Some(id),
+        _ => None,
+    }
 }
 
 /// Describes why the fault at this position of a scenario never happened or did nothing.
@@ -87,11 +104,8 @@ pub fn describe_skip(scenario: &Scenario, index: usize, skip: Skip) -> String {
 
     match skip {
         Skip::NoLeader => format!("{fault} found no leader: no node has reported BecameLeader"),
-        Skip::NoNode(time) => {
-            let is_for_role = rule.is_some_and(|rule| needs_leader(&rule.action));
-            let cure = if is_for_role { ". To wait for a leader, use `on: Fact(kind: BecameLeader)`" } else { "" };
-            format!("{fault} found no node at {time} s, and never happened{cure}")
-        }
+        Skip::StillWaiting(time) => format!("{fault} has waited for a leader from {time} s until the end of the run"),
+        Skip::NoNode(time) => format!("{fault} found no node at {time} s, and never happened"),
         Skip::NoFact(kind) if rule.is_some_and(waits_for_details) => {
             format!("{fault} never happened: no fact {} had the node, term or index in its field `on`", kind.name())
         }
@@ -119,15 +133,15 @@ const NO_TARGET: &str = "it found nothing to act on. `pessimist help faults` say
 /// Returns the likely reason why an action has done nothing, with the cure.
 fn why_idle(action: &Action) -> &'static str {
     match action {
-        Action::Node(NodeAction::Restart, node) if is_role(node) => {
+        Action::Node(NodeAction::Restart, _) if aims_at_role(action) => {
             "a node that has crashed is neither leader nor follower. Give the crash `lasting: \"1s\"`, \
              or give it `label: \"fall\"` and write Restart(Same(\"fall\"))"
         }
-        Action::Node(NodeAction::Resume, node) if is_role(node) => {
+        Action::Node(NodeAction::Resume, _) if aims_at_role(action) => {
             "the paused node does not have this role. Give the pause `lasting: \"1s\"`, \
              or give it `label: \"nap\"` and write Resume(Same(\"nap\"))"
         }
-        Action::Link(LinkAction::Heal | LinkAction::Release, _) if needs_leader(action) => {
+        Action::Link(LinkAction::Heal | LinkAction::Release, _) if aims_at_role(action) => {
             "the node that has this role now has no such fault. Give the fault `lasting: \"1s\"`, or repair All"
         }
         Action::Node(NodeAction::Restart, _) => "the node was not down. Restart ends a Crash; a Pause needs Resume",

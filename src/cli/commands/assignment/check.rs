@@ -7,9 +7,9 @@ use crate::invocation::Invocation;
 use crate::output::{CommandPrinter, print};
 use crate::progress::Progress;
 use clap::Args;
-use pessimist_course::{AssignmentFolder, Checker, Failed, Fate, QUICK, Sample, Tried};
+use pessimist_course::{AssignmentFolder, Checker, Failed, Fate, Luck, QUICK, Sample, Tried};
 use pessimist_program::Language;
-use pessimist_trace::{count_of, hung, shown};
+use pessimist_trace::{count_of, grouped, hung, shown};
 use std::path::{Path, PathBuf};
 
 /// With fewer mistakes, students cannot get all points for their own scenarios.
@@ -25,6 +25,11 @@ const READ_SURVIVORS: &str = "\
 A survivor can be harmless. If it breaks what your handout demands, copy its
 change into python/mistakes.txt, below a line `it ...`. Then add a test that
 catches it, and check without --mutants, which tries the planted mistakes.";
+
+const BAD_LUCK: &str = "\
+Each grading has other seeds, so a student with this program can lose these points by chance. \
+If the program is correct, demand only what your handout promises: give a deadline more time, \
+or write a guard against empty runs as Sometimes(..).";
 
 #[derive(Args, Debug)]
 pub struct Check {
@@ -74,15 +79,17 @@ pub fn check(invocation: &Invocation, options: &Check) -> Result<Exit, CliError>
         let command = command(path, Some(&program.to_string_lossy()));
         let checker = Checker { folder: &folder, solution, is_quick, command };
         let bar = Progress::counting((checker.mistakes().count() + samples.len()) as u64 + 2, "programs");
-        let mut report = Report { checker, bar, problems: 0 };
+        let mut report = Report { checker, bar, problems: 0, swept: Vec::new() };
         for copy in report.checker.solution_copies() {
             report.fail(&copy, "move it out of the assignment's folder")?;
         }
         if report.solution()? {
+            report.luck("the solution", None)?;
             report.predictions()?;
             report.skeleton()?;
             report.mistakes()?;
             samples.iter().try_for_each(|sample| report.sample(sample))?;
+            report.luck_in_all()?;
             for note in report.checker.notes(template.as_ref()).map_err(CliError::wrong)? {
                 report.say(NOTE, &note, "")?;
             }
@@ -129,7 +136,7 @@ fn check_mutants(folder: &AssignmentFolder, options: &Check, most: usize) -> Res
     let program = options.folder.join(Language::Python.name());
     let command = command(&options.folder, Some(&program.to_string_lossy()));
     let checker = Checker { folder, solution: &solution, is_quick: options.quick, command };
-    let mut report = Report { checker, bar: Progress::counting(1, "programs"), problems: 0 };
+    let mut report = Report { checker, bar: Progress::counting(1, "programs"), problems: 0, swept: Vec::new() };
 
     crate::termination::watch();
     print(&format!("{}\n", shown(folder.assignment.title)))?;
@@ -145,6 +152,8 @@ struct Report<'a> {
     checker: Checker<'a>,
     bar: Progress,
     problems: usize,
+    /// The results of the correct programs with further seeds.
+    swept: Vec<Luck>,
 }
 
 impl Report<'_> {
@@ -246,13 +255,10 @@ impl Report<'_> {
         let points = assignment.points() - failures.iter().map(|failed| failed.test.points).sum::<u32>();
         match sample.ceiling {
             None if failures.is_empty() => {
-                self.say(OK, &name, &format!("passes {}", count_of(self.checker.tests().len(), "test")))
+                self.say(OK, &name, &format!("passes {}", count_of(self.checker.tests().len(), "test")))?;
+                self.luck(&name, Some(sample))
             }
-            None => {
-                let lines: String =
-                    failures.iter().map(|it| format!("\n{}: {}", it.finding.run, it.finding.headline)).collect();
-                self.fail(&name, &format!("expected all points, found {points}{lines}"))
-            }
+            None => self.fail(&name, &format!("expected all points, found {points}\n{}", in_short(&failures))),
             Some(ceiling) if points > ceiling => {
                 let passed =
                     assignment.exam.iter().filter(|test| failures.iter().all(|it| it.test.name != test.name));
@@ -269,6 +275,40 @@ impl Report<'_> {
                 )
             }
         }
+    }
+
+    /// Sweeps a correct program, which has passed its tests, over further seeds. Without a sample, this is the solution.
+    fn luck(&mut self, name: &str, sample: Option<&Sample>) -> Result<(), CliError> {
+        if self.checker.is_quick {
+            return Ok(());
+        }
+
+        self.bar.set_message(format!("further seeds for {name}"));
+        let luck = match self.bar.ticking(|| self.checker.measure_luck(sample)) {
+            Ok(luck) => luck,
+            Err(why) => return self.fail(name, &why),
+        };
+
+        if !luck.failures.is_empty() {
+            let details = format!("{}{BAD_LUCK}", in_short(&luck.failures));
+            self.fail(&format!("with other seeds, {name} loses points"), &details)?;
+        } else if luck.graded > 0 {
+            let (passed, graded) = (grouped(luck.passed), grouped(luck.graded));
+            self.say(MORE, &format!("no test fails in {passed} seeds; a grading uses {graded}"), "")?;
+        }
+        self.swept.push(luck);
+        Ok(())
+    }
+
+    /// Sums up the further seeds, if there are several correct programs and none has failed.
+    fn luck_in_all(&self) -> Result<(), CliError> {
+        let passed: u64 = self.swept.iter().map(|luck| luck.passed).sum();
+        if self.swept.len() < 2 || passed == 0 || self.problems > 0 {
+            return Ok(());
+        }
+
+        let programs = count_of(self.swept.len(), "correct program");
+        self.say(OK, &format!("{programs} pass {} seeds in all", grouped(passed)), "")
     }
 
     /// Tests at most `most` mutants of the solution in the folder `program`.
@@ -331,6 +371,16 @@ impl Report<'_> {
         lines.extend(details.lines().map(|detail| format!("{MORE}{detail}")));
         print(&lines.join("\n"))
     }
+}
+
+/// Returns the run and the failure of each test, with the first line of its details.
+fn in_short(failures: &[Failed]) -> String {
+    let lines = |Failed { test, finding, .. }: &Failed| {
+        let run = if finding.run.is_empty() { test.scenario } else { &finding.run };
+        let detail = finding.details.first().map_or(String::new(), |line| format!("  {line}\n"));
+        format!("{run}: {}\n{detail}", finding.headline)
+    };
+    failures.iter().map(lines).collect()
 }
 
 fn test_name(failed: &Failed) -> String {

@@ -148,7 +148,7 @@ fn checked((scenario, runner): (&Scenario, &dyn Runner), swept: &Swept, seed: u6
         return texts.join(", ") + if is_complete { "" } else { ", except where a seed was not judged" };
     }
     if !scenario.expect.is_empty() {
-        return "nothing: all expectations are in Plot(..), and a missed plot is no failure".to_owned();
+        return "nothing: all expectations are in Plot(..) or Sometimes(..), and a run may miss these".to_owned();
     }
 
     let defaults = runner.judge(seed).ok().and_then(|run| without_expectations(scenario, &run.judge));
