@@ -12,6 +12,7 @@
 #![allow(missing_docs, reason = "only the command line uses this crate")]
 
 // A test, and its results.
+mod edn;
 mod generators;
 pub mod go_tests;
 pub mod raft_tests;

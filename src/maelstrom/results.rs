@@ -1,5 +1,6 @@
 //! The figures of a test, with the names and the definitions of Maelstrom's `results.edn`.
 
+use crate::edn::Edn;
 use crate::scenario::Test;
 use crate::successes::{has_type, request_of, success_note};
 use crate::workload::Workload;
@@ -51,9 +52,10 @@ impl Counts {
         if self.count == 0 { 1.0 } else { self.ok as f64 / self.count as f64 }
     }
 
-    fn edn(&self) -> String {
-        let Counts { count, ok, failed, .. } = self;
-        format!(":count {count}, :ok-count {ok}, :fail-count {failed}, :info-count {}", count - ok - failed)
+    fn entries(&self) -> [(&'static str, Edn); 4] {
+        let Counts { count, ok, failed, .. } = *self;
+        [("count", count), ("ok-count", ok), ("fail-count", failed), ("info-count", count - ok - failed)]
+            .map(|(name, number)| (name, Edn::atom(number)))
     }
 }
 
@@ -121,31 +123,48 @@ impl Results {
 
     /// Returns the figures as a map in EDN.
     pub fn edn(&self, is_valid: bool) -> String {
-        let requests = self.by_request.iter().map(|(name, counts)| format!("\n  :{name} {{{}}}", counts.edn()));
-        let net = |name: &str, (sent, received): (u64, u64), is_per_operation: bool| {
-            let each = format!(", :msgs-per-op {:.2}", sent as f64 / self.all.count as f64);
-            let each = if is_per_operation && self.all.count > 0 { each.as_str() } else { "" };
-            format!("\n  :{name} {{:send-count {sent}, :recv-count {received}, :msg-count {sent}{each}}}")
+        let mut entries = vec![
+            ("stats", self.stats()),
+            ("availability", Edn::map([("ok-fraction", Edn::ratio(self.all.ok_fraction()))])),
+            ("net", self.net()),
+        ];
+        entries.extend(self.stable_quantiles().map(|map| ("workload", Edn::map([("stable-latencies", map)]))));
+        entries.push(("valid?", Edn::atom(is_valid)));
+        Edn::map(entries).text(0)
+    }
+
+    fn stats(&self) -> Edn {
+        let requests = self.by_request.iter().map(|(name, counts)| (name.as_str(), Edn::map(counts.entries())));
+        Edn::map(self.all.entries().into_iter().chain([("by-f", Edn::map(requests))]))
+    }
+
+    fn net(&self) -> Edn {
+        let figures = |(sent, received): (u64, u64), is_per_operation: bool| {
+            let counts = [("send-count", sent), ("recv-count", received), ("msg-count", sent)];
+            let mut entries = Vec::from(counts.map(|(name, count)| (name, Edn::atom(count))));
+            if is_per_operation && self.all.count > 0 {
+                entries.push(("msgs-per-op", Edn::ratio(sent as f64 / self.all.count as f64)));
+            }
+            Edn::map(entries)
         };
+
         let [clients, servers] = self.messages;
         let all = (clients.0 + servers.0, clients.1 + servers.1);
-        let mut entries = vec![
-            format!(":stats {{{}, :by-f {{{}}}}}", self.all.edn(), requests.collect::<String>()),
-            format!(":availability {{:ok-fraction {:.4}}}", self.all.ok_fraction()),
-            format!(
-                ":net {{{}{}{}}}",
-                net("all", all, true),
-                net("clients", clients, false),
-                net("servers", servers, true)
-            ),
-        ];
-        if let Some(last) = self.stable_latencies.len().checked_sub(1) {
-            let quantiles = [0.0, 0.5, 0.95, 0.99, 1.0].map(|share: f64| {
-                format!("{share} {}", self.stable_latencies[(((last + 1) as f64 * share) as usize).min(last)])
-            });
-            entries.push(format!(":workload {{:stable-latencies {{{}}}}}", quantiles.join(", ")));
-        }
-        format!("{{{},\n :valid? {is_valid}}}", entries.join(",\n "))
+        Edn::map([
+            ("all", figures(all, true)),
+            ("clients", figures(clients, false)),
+            ("servers", figures(servers, true)),
+        ])
+    }
+
+    /// Returns `None` if no element of a set has become stable.
+    fn stable_quantiles(&self) -> Option<Edn> {
+        let last = self.stable_latencies.len().checked_sub(1)?;
+        let quantile = |share: f64| {
+            let index = ((last + 1) as f64 * share) as usize;
+            (share.to_string(), Edn::atom(self.stable_latencies[index.min(last)]))
+        };
+        Some(Edn::Map([0.0, 0.5, 0.95, 0.99, 1.0].map(quantile).into()))
     }
 }
 

@@ -103,3 +103,22 @@ fn latest_leads_to_the_last_test_and_its_history_can_be_checked() {
     assert_has(&folder.read("other/scenario.ron"), &["Echo"]);
     assert_has(&folder.run(0, "check-history store/latest --model list-append"), &["history.edn", "holds"]);
 }
+
+#[test]
+fn scripts_for_maelstrom_find_the_last_test_of_a_workload() {
+    pessimist_testing::needs_python!();
+    let folder = with_examples("scripts");
+    folder.test(0, "-w echo --bin echo.py --time-limit 1 --node-count 2");
+    let results = folder.read("store/echo/latest/results.edn");
+    let servers =
+        "\n       :servers {:send-count 0,\n                 :recv-count 0,\n                 :msg-count 0,\n";
+    assert!(results.contains(servers) && results.ends_with(":msgs-per-op 0.0}},\n :valid? true}\n"), "{results}");
+
+    folder.write("odd.py", NODE);
+    folder.test(1, "-w echo --bin odd.py --time-limit 1 --node-count 1");
+    folder.test(0, "-w echo --bin echo.py --time-limit 1 --node-count 1 --store other");
+    assert_has(&folder.read("store/echo/latest/results.edn"), &[":valid? false"]);
+    for name in ["scenario.ron", "trace.jsonl", "history.edn", "report.html", "node-logs/n0.log"] {
+        assert_eq!(folder.read(&format!("store/echo/latest/{name}")), folder.read(&format!("store/echo/{name}")));
+    }
+}

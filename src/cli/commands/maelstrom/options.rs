@@ -119,7 +119,7 @@ pub struct Options {
     /// Run in real time, even if your program could run in virtual time
     #[arg(long, help_heading = OURS)]
     pub real_time: bool,
-    /// The folder for the files of the test, which replace earlier ones [default: store/WORKLOAD, with the link store/latest]
+    /// The folder for the files of the test, which replace earlier ones [default: store/WORKLOAD, with the links store/latest and store/WORKLOAD/latest]
     #[arg(long, value_name = "FOLDER", help_heading = OURS)]
     pub store: Option<PathBuf>,
 }

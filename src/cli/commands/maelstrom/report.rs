@@ -5,7 +5,7 @@ use super::recording::{Recorder, Recording, open_with_lines};
 use super::store;
 use crate::error::{CliError, Exit};
 use crate::files::sink::{write_file, write_to};
-use crate::output::print;
+use crate::output::{message, print};
 use crate::prepared_run::PreparedRun;
 use pessimist_explain::headed;
 use pessimist_maelstrom::Timing;
@@ -74,6 +74,12 @@ fn publish(
 ) -> Result<(), CliError> {
     // The files come first, because a reader such as `head` may stop early. But a full disk must not hide the verdict.
     let stored = store::write(recorder, recording, requests, format!("{report}\n\n{failure}").trim_end());
+    if options.store.is_none()
+        && let Err(why) = recorder.store.fill_own_latest()
+    {
+        message!("note: {why}");
+    }
+
     let shown =
         log::Shown { stderr: options.log_stderr, sends: options.log_net_send, receipts: options.log_net_recv };
     if shown.stderr || shown.has_messages() {
