@@ -44,7 +44,7 @@ pub use assignment_folder::{AssignmentFolder, OWN_PREFIX, TEMPLATE};
 pub use grading::adjustments::{ADJUSTMENTS, Adjustments};
 pub use grading::cases::Cases;
 pub use grading::earlier::{changed_points, earlier_memos, keep_earlier_marks, withhold_others};
-pub use grading::formats::{CanvasImport, Sheet, csv_of_texts, gradescope_refusal};
+pub use grading::formats::{CanvasImport, MoodleImport, Sheet, csv_of_texts, gradescope_refusal};
 pub use grading::gradebook::{add_doubts, add_unmarked, why_withheld};
 pub use grading::lateness::describe_deadline;
 pub use grading::origins::copied_scenarios;

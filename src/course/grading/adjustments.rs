@@ -108,7 +108,7 @@ fn columns(row: &Row) -> Option<Vec<usize>> {
 }
 
 impl Adjustment {
-    fn from_row(Row { line, cells }: &Row, columns: &[usize], headings: &[String]) -> Result<Adjustment, String> {
+    fn from_row(Row { line, cells, .. }: &Row, columns: &[usize], headings: &[String]) -> Result<Adjustment, String> {
         let refuse = |why: String| format!("line {line}: {why}");
         let width = headings.len();
         if cells.iter().skip(width).any(|cell| !cell.is_empty()) {

@@ -54,6 +54,13 @@ impl Sheet<'_> {
             None => grades.iter().find(|grade| is_lost(grade)),
         }
     }
+
+    /// Returns the grade in Moodle that an import of this entry must not replace.
+    pub(super) fn protected_moodle_grade<'a>(&self, entry: &'a Entry) -> Option<&'a String> {
+        let grade = &entry.student.as_ref()?.moodle.as_ref()?.grade;
+        let is_lost = self.points(entry) == 0 && has_grade(grade);
+        (is_lost && !self.set_by_teacher.contains(&entry.key())).then_some(grade)
+    }
 }
 
 /// Returns the name of the platform, and its cell for this entry.

@@ -55,6 +55,40 @@ fn an_import_takes_no_grade_away() {
 }
 
 #[test]
+fn moodles_worksheet_comes_back_with_the_points() {
+    let course = Course::new("worksheet", &["Red_1_assignsubmission_file", "Grey_3_assignsubmission_file"]);
+    course.hand_in("Blue_2_assignsubmission_file", "wrong");
+    let worksheet = "Identifier,Full name,Status,Group,Grade,Maximum grade,Grade can be changed,\
+                     Last modified (submission),Last modified (grade),Feedback comments\n\
+                     Participant 1,Ada,Submitted,Red,,100.00,Yes,-,-,\n\
+                     Participant 2,=1+1,Submitted,Red,50.00,100.00,Yes,-,\"Friday, 5 February 2027, 9:00 AM\",Good\n\
+                     Participant 3,Cy,Submitted,Blue,88.00,100.00,Yes,-,-,\n\
+                     Participant 4,Di,Submitted,Grey,,100.00,No,-,-,\n\
+                     Participant 5,Ed,No submission,Pink,70.00,100.00,Yes,-,-,\n\
+                     Participant 6,Fay,No submission,Pink,,100.00,Yes,-,-,\n";
+    let lines = [
+        "\u{feff}Identifier,Full name,Grade,Last modified (grade)",
+        "Participant 1,Ada,100,-",
+        "Participant 2,\"\t=1+1\",100,\"Friday, 5 February 2027, 9:00 AM\"",
+        "Participant 6,Fay,0,-",
+    ];
+
+    course.write("roster", worksheet);
+    let (_, messages) = course.grade(Some(0), &OPTIONS);
+    assert_eq!(course.read("marks/moodle.csv").lines().collect::<Vec<_>>(), lines);
+    assert_has(&messages, &["Cy: 0 points would replace the grade 88.00", "Di: the grade cannot be changed"]);
+
+    adjust(&course, "Cy,0,,copied\nFay,101,,bonus\n");
+    merge(&course, &[]);
+    let expected = [&lines[..3], &["Participant 3,Cy,0,-"]].concat();
+    assert_eq!(course.read("marks/moodle.csv").lines().collect::<Vec<_>>(), expected);
+
+    course.write("roster", worksheet.replace("Maximum grade", "Scale"));
+    assert_has(&course.grade(Some(0), &OPTIONS).1, &["has a scale in Moodle", "moodle.csv is removed"]);
+    assert!(!course.0.join("marks/moodle.csv").exists());
+}
+
+#[test]
 fn a_regrade_counts_the_late_days_of_all_students_again() {
     let course = Course::new("moved", &["ada", "bo"]);
     course.write("roster", "login,submitted\nada,2027-02-01 09:00\nbo,2027-02-01 23:59:30\n");

@@ -15,6 +15,7 @@ use std::path::Path;
 
 pub(super) const SIMILAR: &str = "similar.txt";
 pub(super) const CANVAS: &str = "canvas.csv";
+pub(super) const MOODLE: &str = "moodle.csv";
 
 /// The subfolder for the edited files that gradings have replaced.
 const KEPT: &str = "kept";
@@ -94,6 +95,9 @@ impl<'a> MarksFolder<'a> {
     fn describe(&self, copies: &Changes, changes: &Changes) {
         if changes.contains(&(CANVAS.to_owned(), None)) {
             message!("note: {CANVAS} is removed, because this grading has no roster from Canvas");
+        }
+        if changes.contains(&(MOODLE.to_owned(), None)) {
+            message!("note: {MOODLE} is removed, because it has the points of an earlier grading");
         }
         if copies.is_empty() {
             return;

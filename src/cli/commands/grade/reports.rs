@@ -1,7 +1,7 @@
 //! The folder that `--reports` names.
 
 use super::inputs::Inputs;
-use super::marks_folder::{CANVAS, MarksFolder, SIMILAR, read, read_record, wrong_adjustment};
+use super::marks_folder::{CANVAS, MOODLE, MarksFolder, SIMILAR, read, read_record, wrong_adjustment};
 use crate::assignment_choice::template;
 use crate::error::CliError;
 use crate::files::sink::try_writing;
@@ -13,8 +13,8 @@ use pessimist_course::grading::{Gradebook, Marked, Report, rust_files};
 use pessimist_course::similarity::{SourceText, compare};
 use pessimist_course::starter_crate::{self, Source};
 use pessimist_course::{
-    AssignmentFolder, CanvasImport, Graded, Record, changed_points, earlier_memos, is_program, keep_earlier_marks,
-    program_sources, why_withheld,
+    AssignmentFolder, CanvasImport, Graded, MoodleImport, Record, changed_points, earlier_memos, is_program,
+    keep_earlier_marks, program_sources, why_withheld,
 };
 use pessimist_trace::{count_of, shown};
 use std::collections::BTreeMap;
@@ -35,7 +35,7 @@ pub(super) fn try_reports(
     let blank = names.iter().map(|name| Marked { name: name.clone(), ..Marked::default() }).collect();
     let paths = Gradebook::new(assignment, blank).reports(',').into_iter().map(|report| report.path);
     paths
-        .chain([SIMILAR, CANVAS].map(str::to_owned))
+        .chain([SIMILAR, CANVAS, MOODLE].map(str::to_owned))
         .try_for_each(|path| try_writing(inputs, Some(&with_folder(folder.join(path))?)))
 }
 
@@ -57,12 +57,20 @@ pub(super) fn write_reports(inputs: &InputFiles, folder: &Path, graded: &Graded)
 
     let mut reports = sheet.reports(graded.separator());
     let mut add = |path: &str, text| reports.push(Report { path: path.to_owned(), text });
-    let mut canvas = String::new();
+    let mut imports = String::new();
     if let Some(CanvasImport { text, column, note, warning }) = CanvasImport::from_sheet(&sheet) {
         add(CANVAS, text);
         note.iter().for_each(|note| message!("note: {CANVAS}: {}", shown(note)));
         warning.iter().for_each(|warning| message!("warning: {CANVAS}: {}", shown(warning)));
-        canvas = format!("canvas.csv         for the import into Canvas's gradebook, as {}\n", shown(&column));
+        imports = format!("canvas.csv         for the import into Canvas's gradebook, as {}\n", shown(&column));
+    }
+    if let Some(MoodleImport { text, notes, warnings, .. }) = MoodleImport::from_sheet(&sheet) {
+        notes.iter().for_each(|note| message!("note: {MOODLE}: {}", shown(note)));
+        warnings.iter().for_each(|warning| message!("warning: {MOODLE}: {}", shown(warning)));
+        if let Some(text) = text {
+            add(MOODLE, text);
+            imports += "moodle.csv         for \"Upload grading worksheet\" in Moodle\n";
+        }
     }
     let names: Vec<String> = graded.marked.iter().map(|marked| marked.name.clone()).collect();
     let similarity = compare(&graded.given, &graded.code);
@@ -87,7 +95,7 @@ pub(super) fn write_reports(inputs: &InputFiles, folder: &Path, graded: &Graded)
         let lines: String = changes.iter().map(|line| format!("\n  {}", shown(line))).collect();
         message!("note: this grading changes points in marks.csv:{lines}");
     }
-    print_summary(folder, graded, &kept, &canvas, &similar)
+    print_summary(folder, graded, &kept, &imports, &similar)
 }
 
 /// Says if the earlier marks were made with other tests, another secret or other versions.
@@ -119,12 +127,12 @@ fn some_names(names: &[String]) -> String {
     if names.len() <= NAMED { shown(&names.join(", ")).to_string() } else { format!("{} others", names.len()) }
 }
 
-/// Lists the files. `canvas` is the line for that file, and `similar` says what the comparison has found.
+/// Lists the files. `imports` has the lines for the files of platforms, and `similar` says what the comparison has found.
 fn print_summary(
     folder: &Path,
     graded: &Graded,
     kept: &[String],
-    canvas: &str,
+    imports: &str,
     similar: &str,
 ) -> Result<(), CliError> {
     let (marked, mut withheld): (Vec<&Marked>, Vec<_>) =
@@ -144,7 +152,7 @@ fn print_summary(
          marks.json, .xml   for programs and build servers\n\
          feedback/          a page for each student, without anything about others\n\
          gradescope/        results.json for each submission\n\
-         {canvas}github-classroom.csv\n\
+         {imports}github-classroom.csv\n\
          similar.txt        {similar}{unmarked}",
         count_of(marked.len(), "submission"),
         folder.display()

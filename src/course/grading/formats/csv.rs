@@ -29,7 +29,7 @@ impl Sheet<'_> {
         let headings = headings.into_iter().map(Cell::from).collect();
         let rows = std::iter::once(headings).chain(self.entries.iter().map(|entry| self.row(entry, parts.len())));
         // Excel recognizes UTF-8 only by its mark.
-        format!("\u{feff}{}", table(rows, separator, is_changed))
+        format!("\u{feff}{}", table(rows, separator, is_formula))
     }
 
     /// Returns the parts that all grades have.
@@ -103,7 +103,7 @@ impl Sheet<'_> {
     }
 }
 
-/// Formats rows as RFC 4180 describes it. A tab at the beginning of a text keeps spreadsheets from changing it if it `needs_guard`: they do not
+/// Formats rows as RFC 4180 describes it. A tab at the beginning of a text keeps spreadsheets from computing it if it `needs_guard`: they do not
 /// show the tab, and most programs that read the table remove it.
 pub(super) fn table(rows: impl Iterator<Item = Vec<Cell>>, separator: char, needs_guard: fn(&str) -> bool) -> String {
     let cell = |cell: &Cell| match cell {
@@ -115,7 +115,7 @@ pub(super) fn table(rows: impl Iterator<Item = Vec<Cell>>, separator: char, need
 
 /// Formats rows of texts with commas and line feeds. A spreadsheet computes none of the texts.
 pub fn csv_of_texts(rows: Vec<Vec<String>>) -> String {
-    table(rows.into_iter().map(|row| row.into_iter().map(Cell::Text).collect()), ',', is_formula)
+    table(rows.into_iter().map(|row| row.into_iter().map(Cell::Text).collect()), ',', has_formula_sign)
         .replace("\r\n", "\n")
 }
 
@@ -128,44 +128,42 @@ fn quoted(text: &str, separator: char, needs_guard: fn(&str) -> bool) -> String 
     format!("\"{guard}{}\"", text.replace('"', "\"\""))
 }
 
-/// Returns whether a spreadsheet computes a text, which somebody could use for an attack: <https://owasp.org/www-community/attacks/CSV_Injection>.
-pub(super) fn is_formula(text: &str) -> bool {
-    text.trim_start().starts_with(['=', '+', '-', '@', '＝', '＋', '－', '＠'])
+/// The first characters of formulas, which somebody could use for an attack: <https://owasp.org/www-community/attacks/CSV_Injection>.
+const FORMULA_SIGNS: [char; 8] = ['=', '+', '-', '@', '＝', '＋', '－', '＠'];
+
+fn has_formula_sign(text: &str) -> bool {
+    text.trim_start().starts_with(FORMULA_SIGNS)
 }
 
-/// Returns whether a spreadsheet takes a text for a formula, a date, a truth value, or a number that looks different afterwards.
-fn is_changed(text: &str) -> bool {
-    /// Spreadsheets show longer numbers in another form.
-    const DIGITS: usize = 11;
-    let is_plain_number =
-        text.len() <= DIGITS && !text.starts_with('0') && text.bytes().all(|byte| byte.is_ascii_digit());
-    // `mar1` and `Mai 2026` are dates.
-    let word = text.trim_end_matches(|letter: char| letter.is_ascii_digit());
-    let is_day_or_year = text[word.len()..].parse().is_ok_and(|number: u64| matches!(number, 1..=31 | 1900..=9999));
-    let is_date = is_day_or_year && word.trim_end_matches([' ', '.', '-', '/']).chars().all(char::is_alphabetic);
-    match text.chars().next() {
-        None => false,
-        Some(first) if first.is_alphabetic() => is_date || ["true", "false"].contains(&text.to_lowercase().as_str()),
-        Some(_) => !is_plain_number,
-    }
+/// Returns whether a text in a table for imports needs a guard.
+///
+/// An import compares keys byte for byte, so a login such as `-dash` gets none. With only the characters of logins and addresses, a
+/// formula can call no function and no program. Nor do `007` and `mar1` get a guard, although a spreadsheet may show them differently.
+pub(super) fn is_formula(text: &str) -> bool {
+    let is_of_key = |sign: char| sign.is_alphanumeric() || "-_.@".contains(sign);
+    let is_key = text.strip_prefix('+').unwrap_or(text).chars().all(is_of_key);
+    has_formula_sign(text) && !is_key
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    /// LibreOffice 7.4 shows each of these cells exactly as the text.
     #[test]
-    fn spreadsheets_do_not_change_texts() {
-        for text in
-            ["=1+1", "+49 30", "-x", "@a", "0012", "1-2", "1e5", "MAR1", "Mai 5", "True", "123456789012", " =1"]
-        {
-            assert_eq!(quoted(text, ',', is_changed), format!("\"\t{text}\""));
+    fn keys_stay_as_they_are() {
+        let like_values = ["jsmith3", "mar1", "sept2", "Mai 5", "007", "1e5", "1-2", "true", "123456789012"];
+        let with_signs = ["-dash", "-", "@ada", "+4930123", "-a.b_c@example.org", "a+b@example.org", "_x", ""];
+        for key in like_values.into_iter().chain(with_signs) {
+            assert_eq!(quoted(key, ',', is_formula), key);
         }
-        for text in ["", "März", "Ada Lovelace", "12345", "e1234567", "student-040"] {
-            assert_eq!(quoted(text, ',', is_changed), text);
+        assert_eq!(quoted("Lee; \"Bo\"\r\nthe second", ',', is_formula), "\"Lee; \"\"Bo\"\"\nthe second\"");
+    }
+
+    #[test]
+    fn formulas_stay_text() {
+        for text in ["=1+1", "=A1", " =1", "＝A1", "-1+1", "+2*3", "@SUM(A1)", "-SUM(A1:A9)", "-a|b!A0", "\n-x"] {
+            assert_eq!(quoted(text, ',', is_formula), format!("\"\t{text}\""));
         }
-        assert_eq!(quoted("Lee; \"Bo\"\r\nthe second", ',', is_changed), "\"Lee; \"\"Bo\"\"\nthe second\"");
-        assert_eq!(["0012", "=1+1"].map(|text| quoted(text, ',', is_formula)), ["0012", "\"\t=1+1\""]);
+        assert_eq!(csv_of_texts(vec![vec!["-x".to_owned(), "007".to_owned()]]), "\"\t-x\",007\n");
     }
 }

@@ -4,6 +4,7 @@ mod canvas;
 mod csv;
 mod for_people;
 mod for_programs;
+mod moodle;
 mod released;
 
 #[cfg(test)]
@@ -12,6 +13,7 @@ mod tests;
 pub use canvas::CanvasImport;
 pub use csv::csv_of_texts;
 pub use for_programs::gradescope_refusal;
+pub use moodle::MoodleImport;
 pub use released::{as_json, as_junit, as_markdown, as_text};
 
 use super::gradebook::{Entry, Gradebook};

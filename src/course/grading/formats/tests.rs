@@ -75,7 +75,7 @@ fn a_class_has_a_row_for_each_student_and_shows_points_before_and_after() {
     let csv = book.as_csv(';');
     let starts: Vec<&str> = csv.lines().map(|line| line.split(";10;").next().unwrap()).collect();
     assert!(csv.starts_with("\u{feff}submission;name;number;points;of;points before;days late;"), "{csv}");
-    assert_eq!(starts[1], "ada;Ada Lovelace;\"\t0012\";87;110;107;2", "{csv}");
+    assert_eq!(starts[1], "ada;Ada Lovelace;0012;87;110;107;2", "{csv}");
     assert!(starts[2].starts_with(";Bob =1+1;13;0;110;0;;0;") && csv.contains(";nothing was handed in\r\n"), "{csv}");
     assert_eq!(starts[3], "zoe;;;107;110;107;", "{csv}");
     assert!(csv.ends_with(";the roster has no row for this folder\r\n"), "{csv}");
@@ -124,4 +124,55 @@ fn gradescope_hides_the_hidden_tests_until_the_deadline() {
         assert_eq!(result["status"], if result["score"] == 0 { "failed" } else { "passed" });
     }
     assert_eq!((tests.len(), &results["score"]), (assignment.exam.len() + 1, &0.into()));
+}
+
+/// Returns a class in which only this folder was handed in.
+fn class_of_one(roster: &str, folder: &str) -> Gradebook<'static> {
+    let class = Class::new(Roster::read(roster.as_bytes()).unwrap(), &[folder.to_owned()], None).unwrap();
+    Gradebook::of_class(&assignments::ALL[0], vec![right(folder)], &class)
+}
+
+#[test]
+fn all_tables_for_imports_keep_their_keys() {
+    for key in ["jsmith3", "sept2", "007", "1e5", "-dash"] {
+        let book = class_of_one(&format!("Student,ID,SIS User ID,SIS Login ID,Section\nAda,9,{key},{key},A\n"), key);
+        let canvas = CanvasImport::from_sheet(&Sheet::new(&book)).unwrap().text;
+        assert!(canvas.ends_with(&format!("\nAda,9,{key},{key},A,107\r\n")), "{canvas}");
+        assert!(book.as_csv(',').contains(&format!("\n{key},Ada,{key},107,")), "{key}");
+        assert!(book.as_github_classroom().contains(&format!(",{key},{key},{key},")), "{key}");
+    }
+}
+
+fn moodle(worksheet: &str) -> MoodleImport {
+    MoodleImport::from_sheet(&Sheet::new(&class_of_one(worksheet, "Ada_71_assignsubmission_file"))).unwrap()
+}
+
+#[test]
+fn moodle_gets_its_own_headings_and_identifiers_with_commas() {
+    let german = "ID;Vollständiger Name;Status;Bewertung;Bestwertung;Bewertung kann geändert werden;\
+                  Zuletzt geändert (Abgabe);Texteingabe online;Zuletzt geändert (Bewertung);Feedback als Kommentar\n\
+                  Teilnehmer/in71;Ada, B\\;;3,50;120,00;Ja;-;nein;Dienstag, 2. März 2027, 10:37;gut\n";
+    let import = moodle(german);
+    let expected = "\u{feff}ID,Full name,Bewertung,Zuletzt geändert (Bewertung)\r\n\
+                    Teilnehmer/in71,\"Ada, B/\",107,\"Dienstag, 2. März 2027, 10:37\"\r\n";
+    assert_eq!(import.text.unwrap(), expected);
+    assert!(import.notes[0].contains("120 points in Moodle, and 110 here") && import.notes[1].contains("dates"));
+
+    // With an ordinary space, which has one byte less, Moodle would read the number 1.
+    let french = moodle("Identifiant,Nom,Note,Dernière modification\u{a0}(note)\nParticipant\u{a0}71,Ada,,-\n");
+    assert!(french.text.unwrap().ends_with("modification\u{a0}(note)\r\nParticipant\u{a0}71,Ada,107,-\r\n"));
+    assert!(french.notes.is_empty() && french.warnings.is_empty());
+}
+
+#[test]
+fn a_mark_that_moodle_would_not_import_gets_a_warning() {
+    let warning = |headings: &str, cells: &str| {
+        let import = moodle(&format!("Identifier,Full name,Status,Grade,{headings}\nParticipant 71,Ada,,,{cells}\n"));
+        assert!(!import.text.unwrap_or_default().contains("Ada"));
+        import.warnings.concat()
+    };
+    assert!(warning("Maximum grade,Last modified (grade)", "100.00,-").contains("at most 100 points"));
+    assert!(warning("Scale,Last modified (grade)", "\"1\n107\",-").contains("has a scale"));
+    assert!(warning("Last modified (submission)", "-").contains("needs the worksheet's columns"));
+    assert!(MoodleImport::from_sheet(&Sheet::new(&class())).is_none());
 }

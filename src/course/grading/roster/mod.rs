@@ -18,6 +18,7 @@ pub(crate) use gradescope::gradescope_ids;
 pub use gradescope::{GRADESCOPE_METADATA, add_gradescope, gradescope_metadata};
 pub(crate) use keys::without_copy_suffix;
 pub use moment::Moment;
+pub(crate) use moodle::ImportCells;
 pub use platforms::renamed;
 pub(crate) use platforms::{SingleFile, is_from_platform, platform_id, time_in};
 pub(crate) use saved::SavedStudent;
@@ -275,7 +276,7 @@ impl Student {
             line: row.line,
             team: cell(Column::Team).to_owned(),
             canvas: CanvasRow::read(columns, headings, row),
-            moodle: MoodleRow::read(columns, row).filter(|_| is_participant),
+            moodle: MoodleRow::read(columns, headings, row).filter(|_| is_participant),
             folder,
             name,
             keys,

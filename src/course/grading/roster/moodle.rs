@@ -1,8 +1,10 @@
-//! The grades and extensions in Moodle's grading worksheet.
+//! The grades and extensions in Moodle's grading worksheet, and the cells that its import needs again.
 //!
-//! Source: `col_status` in `mod/assign/gradingtable.php`, <https://github.com/moodle/moodle>. It joins the parts of a status with ` - `.
-//! Only an extension has a date, after the words of `userextensiondate`, which end with a colon in the languages that we read.
+//! Source: `mod/assign/gradingtable.php`, <https://github.com/moodle/moodle>. Its constructor has the order of the columns. `col_status` joins
+//! the parts of a status with ` - `. Only an extension has a date, after the words of `userextensiondate`, which end with a colon in the
+//! languages that we read.
 
+use super::keys::{participant, words};
 use super::platforms::pattern;
 use super::table::{Column, Columns, Row};
 use regex::Regex;
@@ -11,22 +13,91 @@ use std::sync::LazyLock;
 
 static YEAR: LazyLock<Regex> = LazyLock::new(|| pattern(r"\d{4}"));
 
+/// The first word of "Last modified (grade)", the heading "Scale", and the cell "No", without accents.
+const LAST: [&str; 6] = ["last", "zuletzt", "derniere", "ultima", "laatst", "laatste"];
+const SCALE: [&str; 6] = ["scale", "skala", "bareme", "escala", "scala", "schaal"];
+const NO: [&str; 5] = ["no", "nein", "non", "nao", "nee"];
+
+/// Maximum distance from the grade to "Grade can be changed". The maximum and the state of a workflow can be between them.
+const TO_CHANGEABLE: usize = 3;
+
 /// A student's row in the worksheet.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct MoodleRow {
     pub grade: String,
     /// The end of an extension, as Moodle has written it.
     pub extension: Option<String>,
+    /// `None` if the worksheet lacks a column that the import needs. Parts up to version 0.6.0 have none.
+    #[serde(default)]
+    pub import: Option<ImportCells>,
+}
+
+/// The parts of a row that decide whether Moodle imports a grade.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct ImportCells {
+    /// The headings of the identifier, of the grade, and of its last change.
+    pub headings: [String; 3],
+    pub identifier: String,
+    /// The time of the grade's last change, or a dash.
+    pub modified: String,
+    /// The maximum grade; `None` if the worksheet has none.
+    maximum: Option<String>,
+    /// Whether grades are the items of a scale, and not points.
+    pub has_scale: bool,
+    /// Whether the grade cannot be changed.
+    pub is_locked: bool,
 }
 
 impl MoodleRow {
-    /// Returns `None` if the roster has no status.
-    pub(super) fn read(columns: &Columns, row: &Row) -> Option<MoodleRow> {
+    /// Returns `None` if the roster has neither a status nor the columns for an import.
+    pub(super) fn read(columns: &Columns, headings: &Row, row: &Row) -> Option<MoodleRow> {
         let dated = columns.cell(Column::Status, row).split(" - ").find(|part| YEAR.is_match(part));
         let extension = dated.map(|part| part.split_once(": ").map_or(part, |(_, time)| time));
-        columns.has(Column::Status).then(|| MoodleRow {
+        let import = ImportCells::read(columns, headings, row);
+        (columns.has(Column::Status) || import.is_some()).then(|| MoodleRow {
             grade: columns.cell(Column::Grade, row).to_owned(),
             extension: extension.map(|time| time.trim_end_matches([' ', '-']).to_owned()),
+            import,
         })
     }
+}
+
+impl ImportCells {
+    fn read(columns: &Columns, headings: &Row, row: &Row) -> Option<ImportCells> {
+        let identifier = row.cells.iter().position(|cell| participant(cell).is_some())?;
+        let grade = columns.index(Column::Grade)?;
+        let modified = modified_column(columns, headings).filter(|&index| index > grade)?;
+
+        let verbatim = |row: &Row, index: usize| row.verbatim.get(index).cloned().unwrap_or_default();
+        let has_scale = is_among(&headings.cells[grade + 1], &SCALE);
+        let mut after_grade = row.cells.iter().take(modified).skip(grade + 1).take(TO_CHANGEABLE);
+        Some(ImportCells {
+            headings: [identifier, grade, modified].map(|index| verbatim(headings, index)),
+            identifier: verbatim(row, identifier),
+            modified: verbatim(row, modified),
+            maximum: row.cells.get(grade + 1).filter(|cell| !has_scale && decimal(cell).is_some()).cloned(),
+            has_scale,
+            is_locked: after_grade.any(|cell| is_among(cell, &NO)),
+        })
+    }
+
+    /// Returns the maximum grade as a number.
+    pub fn max_points(&self) -> Option<f64> {
+        decimal(self.maximum.as_ref()?)
+    }
+}
+
+/// Finds "Last modified (grade)". It follows the time of the submission, whose heading begins with the same word.
+fn modified_column(columns: &Columns, headings: &Row) -> Option<usize> {
+    let is_time = |heading: &String| words(heading).first().is_some_and(|word| LAST.contains(&word.as_str()));
+    headings.cells.iter().rposition(is_time).filter(|&index| Some(index) != columns.index(Column::Submitted))
+}
+
+fn is_among(cell: &str, known: &[&str]) -> bool {
+    known.contains(&words(cell).concat().as_str())
+}
+
+/// Reads `100.00` or `100,00`.
+fn decimal(cell: &str) -> Option<f64> {
+    cell.replace(',', ".").parse().ok()
 }

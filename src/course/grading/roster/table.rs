@@ -7,11 +7,21 @@ use super::keys;
 use pessimist_node::SortedMap;
 use pessimist_trace::{decoded_leniently, windows_letter, with_line_feeds};
 
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Row {
     /// Its first line in the file, from 1.
     pub(crate) line: usize,
     pub(crate) cells: Vec<String>,
+    /// The cells with all their spaces, for a platform that must recognize them again.
+    pub(crate) verbatim: Vec<String>,
+}
+
+impl Row {
+    /// Moves the text that has been read into a further cell.
+    fn end_cell(&mut self, text: &mut String) {
+        self.cells.push(plain(text));
+        self.verbatim.push(std::mem::take(text));
+    }
 }
 
 /// Decodes a file, and returns whether it is neither UTF-8 nor UTF-16. Then it is read as Windows-1252.
@@ -43,7 +53,7 @@ pub(crate) fn cells(bytes: &[u8], separator: char) -> Vec<Vec<String>> {
 /// Splits a text into rows and cells. A cell in quotes can contain separators, line breaks and doubled quotes.
 pub(crate) fn rows(text: &str, separator: char) -> Result<Vec<Row>, String> {
     let mut rows = Vec::new();
-    let (mut row, mut cell, mut line) = (Row { line: 1, cells: Vec::new() }, String::new(), 1);
+    let (mut row, mut cell, mut line) = (Row { line: 1, ..Row::default() }, String::new(), 1);
     // The line of the quote that the cell begins with.
     let mut quote = None;
     let mut letters = text.chars().peekable();
@@ -55,21 +65,17 @@ pub(crate) fn rows(text: &str, separator: char) -> Result<Vec<Row>, String> {
             _ if quote.is_some() => cell.push(letter),
             '"' if cell.trim().is_empty() => quote = Some(line),
             '\n' => {
-                row.cells.push(plain(&cell));
-                rows.push(std::mem::replace(&mut row, Row { line, cells: Vec::new() }));
-                cell.clear();
+                row.end_cell(&mut cell);
+                rows.push(std::mem::replace(&mut row, Row { line, ..Row::default() }));
             }
-            _ if letter == separator => {
-                row.cells.push(plain(&cell));
-                cell.clear();
-            }
+            _ if letter == separator => row.end_cell(&mut cell),
             _ => cell.push(letter),
         }
     }
     if let Some(line) = quote {
         return Err(format!("line {line}: expected a second quote (\") at the end of this cell"));
     }
-    row.cells.push(plain(&cell));
+    row.end_cell(&mut cell);
     rows.push(row);
     rows.retain(|row| row.cells.iter().any(|cell| !cell.is_empty()));
     Ok(rows)
@@ -331,6 +337,10 @@ impl Columns {
 
     pub(super) fn has(&self, column: Column) -> bool {
         self.indices.contains_key(&column)
+    }
+
+    pub(super) fn index(&self, column: Column) -> Option<usize> {
+        self.indices.get(&column).copied()
     }
 
     pub(super) fn is_same(&self, one: Column, other: Column) -> bool {
