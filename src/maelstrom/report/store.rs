@@ -165,7 +165,7 @@ fn link_folder(_: &Path, _: &Path) -> io::Result<()> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use pessimist_trace::PrivateFolder;
+    use pessimist_trace::files::PrivateFolder;
 
     fn store_with_results(folder: &Path, text: &str) -> Store {
         let store = Store { folder: folder.to_owned() };
