@@ -18,6 +18,7 @@ mod hunts;
 mod hunts_without_a_find;
 #[cfg(unix)]
 mod laptops;
+mod luck;
 mod marks;
 mod mutants;
 mod ours;

@@ -4,7 +4,7 @@ use super::{Folder, assert_has};
 use pessimist_testing::needs_python;
 
 /// Returns a student's folder with one test. Its nodes `a`, `b` and `c` run a class with this body.
-fn lab(name: &str, body: &str, how: &str, fields: &str) -> Folder {
+pub(super) fn lab(name: &str, body: &str, how: &str, fields: &str) -> Folder {
     let folder = Folder::new(name);
     folder.write("pessimist.py", pessimist::program::Language::Python.library().1);
     folder.write("pessimist.toml", "assignment = \"./own\"");
@@ -43,7 +43,7 @@ fn a_fault_that_never_happens_fails_its_test() {
     let swept = folder.expect(0, &["sweep", "scenarios/one.ron", "--seeds", "2..5", "--program", "."]);
     assert_has(&swept, &["in 3 seeds, a fault found no node. In seed 2, the fault Pause(Leader)"]);
     let story = folder.expect(0, &["run", "scenarios/one.ron", "--program", "."]);
-    assert_has(&story, &["NOTE  the fault Pause(Leader) found no node at 0.009 s"]);
+    assert_has(&story, &["NOTE  the fault Pause(Leader) has waited for a leader from 0.009 s"]);
 }
 
 #[test]

@@ -168,6 +168,11 @@ impl Dice {
             When::AfterElection(_) => Who::Itself,
             _ => self.pick(&[n2, n2, n2, n2, Who::Node(0), Who::Node(CLIENT), Who::Leader, Who::Random]),
         };
+        // A fault with `at` would wait for a leader, which `roles.rs` models.
+        let when = match (when, who) {
+            (When::At(gap @ 1..), Who::Leader) => When::Every { gap, from: 0, times: 1 },
+            _ => when,
+        };
         let mut choices = vec![(effect, self.target(effect, who))];
 
         let other = self.effect(family);

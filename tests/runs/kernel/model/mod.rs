@@ -7,6 +7,7 @@
 mod expected;
 mod generated;
 mod probe;
+mod roles;
 mod schedules;
 mod spans;
 
