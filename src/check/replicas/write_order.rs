@@ -74,47 +74,51 @@ impl Judge {
     }
 
     /// Returns the first arrival of a write at a replica that then lacked the cause which a client missed.
+    ///
+    /// The client's two reads do not suffice, because two replicas may have answered them that each stored the writes in order.
     fn without_cause(&self, shown: &Shown<'_>, missed: &MissedCause) -> Option<Early> {
+        let arrivals = self.cluster.ids().filter_map(|node| self.without_cause_on(node, shown, missed));
+        arrivals.min_by_key(|early| early.at)
+    }
+
+    /// Follows the changes of one replica, up to the first step after which the write has arrived and its cause is missing.
+    fn without_cause_on(&self, node: NodeId, shown: &Shown<'_>, missed: &MissedCause) -> Option<Early> {
         let &MissedCause { cause, write, shows, misses } = missed;
-        let (key_of_write, key_of_cause) = (shown.key(write)?, shown.key(cause)?);
+        let key_of_write = shown.key(write)?;
+        let key_of_cause = shown.key(cause)?;
+        let changes: Vec<&Storing> = self.writes.changes.iter().filter(|change| change.node == node).collect();
 
-        let lacks = |values: &[Datum], at: Moment| {
-            let reading = shown.reading_of_stored(key_of_cause, values, at.event.0);
-            shown.missing(misses, &reading, std::iter::once(cause)).is_some()
-        };
+        // Since the replica's last boot: when the write arrived, and the latest values of the cause's key.
+        let mut arrival: Option<Moment> = None;
+        let mut held: &[Datum] = &[];
 
-        let on_node = |node: NodeId| {
-            let changes: Vec<&Storing> = self.writes.changes.iter().filter(|it| it.node == node).collect();
-            let (mut arrival, mut held): (Option<Moment>, &[Datum]) = (None, &[]);
-
-            for (index, Storing { at, key, values, .. }) in changes.iter().enumerate() {
-                if index > 0 && self.has_booted(node, changes[index - 1].at, *at) {
-                    (arrival, held) = (None, &[]);
-                }
-
-                if key == key_of_cause {
-                    held = values;
-                } else if key == key_of_write && writes_in(shown, key, values).contains(&write) {
-                    arrival.get_or_insert(*at);
-                }
-
-                let later = &changes[index + 1..];
-                let ends_step = later.first().is_none_or(|next| next.at.time > at.time);
-
-                if let Some(arrival) = arrival.filter(|_| ends_step && lacks(held, *at)) {
-                    let has_cause = |it: &&&Storing| {
-                        it.key == *key_of_cause && writes_in(shown, key_of_cause, &it.values).contains(&cause)
-                    };
-                    let late = later.iter().find(has_cause).map(|it| it.at);
-
-                    return Some(Early { at: arrival, node, write, cause, late, reads: Some([shows, misses]) });
-                }
+        for (index, change) in changes.iter().enumerate() {
+            // After a boot, a replica has only the values that it declares again.
+            if index > 0 && self.has_booted(node, changes[index - 1].at, change.at) {
+                arrival = None;
+                held = &[];
             }
 
-            None
-        };
+            if change.key == *key_of_cause {
+                held = &change.values;
+            } else if stores(shown, change, key_of_write, write) {
+                arrival.get_or_insert(change.at);
+            }
 
-        self.cluster.ids().filter_map(on_node).min_by_key(|early| early.at)
+            // A snapshot brings both writes at once, in any order. So only the last change of a moment is judged.
+            let later = &changes[index + 1..];
+            let ends_step = later.first().is_none_or(|next| next.at.time > change.at.time);
+
+            if let Some(at) = arrival
+                && ends_step
+                && lacks_cause(shown, missed, key_of_cause, held, change.at)
+            {
+                let late = later.iter().find(|next| stores(shown, next, key_of_cause, cause)).map(|next| next.at);
+                return Some(Early { at, node, write, cause, late, reads: Some([shows, misses]) });
+            }
+        }
+
+        None
     }
 
     fn tell_early(&self, property: Property, shown: &Shown<'_>, causes: &Causes<'_>, early: &Early) -> Violation {
@@ -153,6 +157,17 @@ impl Judge {
 
         arrivals
     }
+}
+
+/// Returns whether a change stores the value of a write under this key.
+fn stores(shown: &Shown<'_>, change: &Storing, key: &Key, write: usize) -> bool {
+    change.key == *key && writes_in(shown, key, &change.values).contains(&write)
+}
+
+/// Returns whether a read of these values would miss the cause. If a newer write has replaced the cause, it is not missing.
+fn lacks_cause(shown: &Shown<'_>, missed: &MissedCause, key: &Key, values: &[Datum], at: Moment) -> bool {
+    let reading = shown.reading_of_stored(key, values, at.event.0);
+    shown.missing(missed.misses, &reading, std::iter::once(missed.cause)).is_some()
 }
 
 /// Returns the writes whose values a replica stores.

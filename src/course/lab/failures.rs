@@ -5,7 +5,7 @@ use super::short_run::{
     IN_SHORT_RUN, ShortRun, WHOLE_RUN, WHOLE_SEARCH, at_option, chart_lines, failing_event, is_worth_showing,
 };
 use super::{FailureKind, Finding, Lab, TestFailure, name, places};
-use pessimist_check::{Claim, Miss, Property, Ruling, miss};
+use pessimist_check::{Claim, Miss, Property, Ruling, Violation, miss};
 use pessimist_explore::shrink::{Goal, Shrunk, found_boots, found_steps, goal_of, shrink};
 use pessimist_explore::{Purpose, RunFailure, Searched, failed_claim};
 use pessimist_kernel::StopReason;
@@ -15,6 +15,9 @@ use pessimist_scenario::{
     CheckedRun, Expectation, Failure, RecordedRun, Recovery, Scenario, Session, lacks_progress, missed_between,
 };
 use pessimist_trace::{Lines, Trace, describe, grouped, hung, plain};
+
+/// Maximum number of a checker's observations in a finding. Our choice: each one takes a line from the story.
+const MOST_SEEN: usize = 4;
 
 /// How much a failing test explains. The teacher sets it for an assignment with the environment variable `PESSIMIST_HINTS` in
 /// `.cargo/config.toml` of the student's crate. A program in another language has it in `pessimist.toml`.
@@ -200,18 +203,15 @@ impl Lab {
         finding: &mut Finding,
     ) -> Shown {
         let Some(violation) = judged.judge.violation(property) else { return Shown::default() };
-        finding.headline = format!("{} was broken: {}", violation.name(), violation.headline);
-        finding.details.push(format!("property  {}", violation.promise.promise()));
-        finding.details.extend(violation.seen.iter().take(4).map(|seen| format!("seen      {seen}")));
-        if let Some(mut opened) = violation.promise.is_liveness().then(|| self.open(scenario, seed)).flatten() {
-            let claim = Claim::Holds(property);
-            finding.details.extend(self.stall(&mut opened, &claim));
-            finding
-                .details
-                .extend(self.recovery(scenario, seed, &opened, &claim).into_iter().flat_map(Recovery::summary));
+        describe_violation(&violation, finding);
+
+        // No single event breaks a liveness property, so the student also needs to know what the run is waiting for.
+        if violation.promise.is_liveness() {
+            self.add_hang(scenario, seed, &Claim::Holds(property), finding);
         }
 
-        let short = self.shortest(scenario, Goal::Broken(property), finding).filter(|short| short.path.is_some());
+        // The shortest story is the easiest to read. Without one, the story comes from the whole run.
+        let short = self.shortest(scenario, Goal::Broken(property), finding);
         if finding.story.is_empty()
             && self.effort > 0
             && let Some(mut opened) = self.open(scenario, seed)
@@ -219,8 +219,22 @@ impl Lab {
             add_chart(opened.session.as_mut(), violation.event, finding);
         }
 
-        let at = Some(violation.event);
-        Shown { focus: short.as_ref().map_or(at, |short| short.at).map(Focus::Before), short, at }
+        // Hints name events, so they can be about the short run only if it has a file that the student can open.
+        let short = short.filter(|short| short.path.is_some());
+        let in_whole_run = Some(violation.event);
+        let in_shown_run = short.as_ref().map_or(in_whole_run, |short| short.at);
+
+        Shown { short, focus: in_shown_run.map(Focus::Before), at: in_whole_run }
+    }
+
+    /// Describes where a run is stuck, and whether it could still recover.
+    fn add_hang(&self, scenario: &Scenario, seed: u64, claim: &Claim, finding: &mut Finding) {
+        let Some(mut opened) = self.open(scenario, seed) else { return };
+        finding.details.extend(self.stall(&mut opened, claim));
+
+        if let Some(recovery) = self.recovery(scenario, seed, &opened, claim) {
+            finding.details.extend(recovery.summary());
+        }
     }
 
     /// Adds the run that a failed search has found: a command that opens it, and its causes or the handlers of its steps.
@@ -401,6 +415,15 @@ pub(super) fn kind_of(scenario: &Scenario, run: &CheckedRun, failure: &RunFailur
     let (RunFailure::Missed(index) | RunFailure::Unjudged(index)) = failure else { return FailureKind::Ordinary };
     let (ruling, _) = run.judge.ruling(&scenario.expect[*index].claim, run.end);
     if ruling == Ruling::Broken { FailureKind::Ordinary } else { FailureKind::NoVerdict }
+}
+
+/// Names the broken property, and adds its definition and the checker's first observations.
+fn describe_violation(violation: &Violation, finding: &mut Finding) {
+    finding.headline = format!("{} was broken: {}", violation.name(), violation.headline);
+    finding.details.push(format!("property  {}", violation.promise.promise()));
+
+    let seen = violation.seen.iter().take(MOST_SEEN);
+    finding.details.extend(seen.map(|seen| format!("seen      {seen}")));
 }
 
 /// Adds the steps that led to an event of the whole run as the story.

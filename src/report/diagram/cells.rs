@@ -8,7 +8,7 @@ use super::network::{group_by_side, partition};
 use super::notes::Weight;
 use super::rows::Row;
 use pessimist_explain::{Stroke, distinct, draw_strokes, short_names};
-use pessimist_node::{EventId, Fact, NodeId};
+use pessimist_node::{Cluster, EventId, Fact, NodeId};
 use pessimist_trace::{EventKind, count_of, width};
 
 /// The least and the largest number of columns from one lane to the next.
@@ -158,38 +158,71 @@ struct Lanes {
 }
 
 impl Lanes {
+    /// Lays out the lanes for these rows, on a screen with this number of columns.
     fn new(diagram: &Diagram, source: Source<'_>, rows: &[Row], columns: usize) -> Self {
         let cluster = source.trace.cluster();
+
+        // The lanes may take a little more than half of a line. The words of a row need the rest.
         let room = columns * 11 / 20;
         let most = room / PITCHES.0;
+        let count = cluster.len().min(most);
 
-        let mut nodes = source.conventions.lanes.clone();
-        let cut = rows.iter().rev().find_map(|row| source.history.cut_at(row.event));
-        if let Some(sides) = cut.and_then(|cut| partition(source.trace, cut)) {
-            group_by_side(&mut nodes, &sides);
-        }
+        let mut nodes = lane_order(source, rows);
         if nodes.len() > most {
-            let recent = distinct(rows.iter().rev().flat_map(|row| nodes_of(diagram, row)).chain(cluster.ids()));
+            // The nodes of the last rows keep their lanes. All others share the last lane.
+            let recent = by_last_row(diagram, cluster, rows);
             nodes.retain(|node| recent[..most - 1].contains(node));
         }
 
-        let count = cluster.len().min(most);
-        let widest = cluster.names().iter().map(|name| width(name)).max().unwrap_or(0);
-        let wanted = (widest + 1).max(2 * TAIL).max(columns / 3 / count);
-        let pitch = wanted.min(room / count).clamp(PITCHES.0, PITCHES.1);
+        let pitch = wanted_pitch(cluster, columns, count).min(room / count).clamp(PITCHES.0, PITCHES.1);
+        let names = lane_names(cluster, &nodes, count, pitch);
 
-        // Names that are wider than their lanes take turns on two lines.
-        let short = short_names(cluster.names(), 2 * pitch - 1, "…");
-        let mut names: Vec<String> = nodes.iter().map(|node| short[node.index()].clone()).collect();
-        names.resize(count, "rest".to_owned());
-
+        // A name is centred above its lane, so the first lane leaves room for half of its name.
         let start = width(&names[0]).saturating_sub(1) / 2 + 1;
-        Lanes { nodes, names, pitch, has_tails: pitch >= 2 * TAIL, start, width: start + pitch * (count - 1) + 3 }
+        let last = start + pitch * (count - 1);
+
+        // The last lane takes one column, and two more separate it from the words.
+        Lanes { nodes, names, pitch, has_tails: pitch >= 2 * TAIL, start, width: last + 3 }
     }
 
     fn column(&self, node: NodeId) -> usize {
         self.start + self.pitch * self.nodes.iter().position(|lane| *lane == node).unwrap_or(self.nodes.len())
     }
+}
+
+/// Returns the nodes from left to right. If the rows show a partition, the nodes of each side are neighbours, so that a wall fits between
+/// the sides. Of several partitions, the last one decides.
+fn lane_order(source: Source<'_>, rows: &[Row]) -> Vec<NodeId> {
+    let mut nodes = source.conventions.lanes.clone();
+
+    let cut = rows.iter().rev().find_map(|row| source.history.cut_at(row.event));
+    if let Some(sides) = cut.and_then(|cut| partition(source.trace, cut)) {
+        group_by_side(&mut nodes, &sides);
+    }
+
+    nodes
+}
+
+/// Returns all nodes: first those of the last row, then those of earlier rows, and then those that are in no row.
+fn by_last_row(diagram: &Diagram, cluster: &Cluster, rows: &[Row]) -> Vec<NodeId> {
+    let in_rows = rows.iter().rev().flat_map(|row| nodes_of(diagram, row));
+    distinct(in_rows.chain(cluster.ids()))
+}
+
+/// Returns the distance between lanes that leaves room for whole names and for tails. Few lanes spread over a third of the screen.
+fn wanted_pitch(cluster: &Cluster, columns: usize, count: usize) -> usize {
+    let widest = cluster.names().iter().map(|name| width(name)).max().unwrap_or(0);
+    (widest + 1).max(2 * TAIL).max(columns / 3 / count)
+}
+
+/// Returns the names of `count` lanes. If there is one more lane than there are nodes, the other nodes share it.
+fn lane_names(cluster: &Cluster, nodes: &[NodeId], count: usize, pitch: usize) -> Vec<String> {
+    // Names that are wider than their lanes take turns on two lines, so each has the room of two lanes.
+    let short = short_names(cluster.names(), 2 * pitch - 1, "…");
+
+    let mut names: Vec<String> = nodes.iter().map(|node| short[node.index()].clone()).collect();
+    names.resize(count, "rest".to_owned());
+    names
 }
 
 pub(super) fn nodes_of(diagram: &Diagram, row: &Row) -> Vec<NodeId> {

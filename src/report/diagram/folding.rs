@@ -4,7 +4,7 @@
 //! over and has nothing new: no fact, no kind of message on a link that was not there before, and no other changes than the last time.
 
 use super::conventions::Colour;
-use super::model::{Diagram, Fate, Message, Source};
+use super::model::{Diagram, Fate, Message, Source, Step};
 use super::notes::Weight;
 use pessimist_explain::by_frequency;
 use pessimist_node::{EventId, NodeId, SortedMap, SortedSet};
@@ -26,6 +26,9 @@ pub struct Fold {
 
 /// The parts of a message that must repeat: its link, its kind, a client's value, and whether it is lost.
 type Shape<'a> = (NodeId, NodeId, &'a str, Option<(Colour, &'a str)>, bool);
+
+/// The changes of an episode: each node with the path of a field, or with a phrase for its state.
+type Changes<'a> = SortedSet<(NodeId, &'a str)>;
 
 impl Diagram {
     /// Folds the periodic traffic that has ended before an event.
@@ -89,35 +92,65 @@ impl Diagram {
 
     /// Returns for each episode whether it only repeats earlier ones.
     fn repeats(&self, source: Source<'_>, episodes: &[Vec<usize>], before: EventId) -> Vec<bool> {
-        let mut shapes: SortedSet<Shape<'_>> = SortedSet::new();
-        let mut last_changes: SortedMap<(NodeId, &str), SortedSet<(NodeId, &str)>> = SortedMap::new();
+        let mut known_shapes: SortedSet<Shape<'_>> = SortedSet::new();
+        // For each node and timer, the changes of its last episode.
+        let mut last_changes: SortedMap<(NodeId, &str), Changes<'_>> = SortedMap::new();
         let mut repeats = Vec::new();
 
         for episode in episodes {
-            let first = &self.steps[episode[0]];
-            let mut has_news = first.kind != EventKind::TimerFired;
-            let mut changes = SortedSet::new();
+            let steps: Vec<&Step> = episode.iter().map(|index| &self.steps[*index]).collect();
+            let first = steps[0];
+            let is_periodic = first.kind == EventKind::TimerFired;
+            let must_be_drawn = steps.iter().any(|step| self.must_be_drawn(step, before));
 
-            for step in episode.iter().map(|index| &self.steps[*index]) {
-                has_news |= step.is_blamed || step.events.last() >= Some(&before);
-                has_news |= step.notes.iter().any(|note| note.weight > Weight::Change);
+            // An episode that is drawn also adds its shapes. So the reader sees the first heartbeat, and the next ones are folded.
+            let known = known_shapes.len();
+            known_shapes.extend(steps.iter().flat_map(|step| self.sent_by(step)).map(shape));
+            let has_new_shape = known_shapes.len() > known;
 
-                for message in step.sends.iter().map(|index| &self.messages[*index]) {
-                    has_news |= shapes.insert(shape(message));
-                    has_news |= message.is_blamed || [Fate::InFlight, Fate::Lost(before)].contains(&message.fate);
-                }
-                for change in source.contents.changes(step.event) {
-                    let phrase = change.after.as_deref().filter(|_| change.path.is_empty());
-                    changes.insert((step.node, phrase.unwrap_or(&change.path)));
-                }
-            }
-
+            let changes = changes_of(source, &steps);
             let last = last_changes.entry((first.node, source.trace.name(first.event))).or_default();
-            repeats.push(!has_news && changes.is_subset(last));
+            let has_new_change = !changes.is_subset(last);
             *last = changes;
+
+            repeats.push(is_periodic && !must_be_drawn && !has_new_shape && !has_new_change);
         }
+
         repeats
     }
+
+    /// Returns whether a step is drawn even if it repeats an earlier one: it has a note that matters, such as a fact or a request, it
+    /// has a part in a failure, or it has not ended before this event.
+    fn must_be_drawn(&self, step: &Step, before: EventId) -> bool {
+        let has_note = step.notes.iter().any(|note| note.weight > Weight::Change);
+        let is_blamed = step.is_blamed || self.sent_by(step).any(|message| message.is_blamed);
+
+        let is_recent = step.events.last() >= Some(&before);
+        let has_open_message =
+            self.sent_by(step).any(|message| [Fate::InFlight, Fate::Lost(before)].contains(&message.fate));
+
+        has_note || is_blamed || is_recent || has_open_message
+    }
+
+    fn sent_by<'a>(&'a self, step: &'a Step) -> impl Iterator<Item = &'a Message> {
+        step.sends.iter().map(|index| &self.messages[*index])
+    }
+}
+
+/// Returns what the steps of an episode change in the states of their nodes.
+fn changes_of<'a>(source: Source<'a>, steps: &[&Step]) -> Changes<'a> {
+    let mut changes = Changes::new();
+
+    for step in steps {
+        for change in source.contents.changes(step.event) {
+            // A field counts without its value, or else a counter of heartbeats would be news each time. A change without a path is a
+            // phrase of the protocol, which counts as a whole.
+            let phrase = change.after.as_deref().filter(|_| change.path.is_empty());
+            changes.insert((step.node, phrase.unwrap_or(&change.path)));
+        }
+    }
+
+    changes
 }
 
 fn shape(message: &Message) -> Shape<'_> {

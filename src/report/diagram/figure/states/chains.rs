@@ -22,42 +22,86 @@ struct Row<'a> {
     abandoned: Option<&'a LogEnd>,
 }
 
+/// The indexes of the first and the last block that are drawn. All rows share them, so blocks of one height are in one column.
+#[derive(Clone, Copy)]
+struct Columns {
+    first: u64,
+    last: u64,
+}
+
+impl Columns {
+    /// Returns the middle of a block's column. The index before `first` has the column at [`START`].
+    fn x(self, index: u64) -> f64 {
+        START + STRIDE * (index + 1 - self.first) as f64
+    }
+
+    /// Returns the arrow from the left edge of a block at the height `y` to the right edge of its parent.
+    fn to_parent(self, index: u64, y: f64, parent_y: f64) -> [Point; 2] {
+        [(self.x(index) - BLOCK.0 / 2.0, y), (self.x(index - 1) + BLOCK.0 / 2.0, parent_y)]
+    }
+}
+
+/// Draws the end of each chain. `None` if no node has a chain, or if there are too many different ones for a slide.
 pub fn draw(sheet: &Sheet<'_>) -> Option<Drawn> {
-    let rows = Some(rows(sheet)).filter(|rows| rows.len() <= MOST_ROWS)?;
+    let rows = rows(sheet);
+    if rows.len() > MOST_ROWS {
+        return None;
+    }
+
+    // Chains differ at their ends, so the oldest blocks are left out.
     let last = rows.iter().map(|(row, _)| row.chain.last).max()?;
-    let first = last.saturating_sub(MOST_BLOCKS) + 1;
-    let x = |index: u64| START + STRIDE * (index + 1 - first) as f64;
+    let columns = Columns { first: last.saturating_sub(MOST_BLOCKS) + 1, last };
+    let heading = |index: u64| text((columns.x(index), LINE), &index.to_string(), GREY, CENTRED);
+    let mut svg: String = (columns.first..=columns.last).map(heading).collect();
 
-    let mut svg: String =
-        (first..=last).map(|index| text((x(index), LINE), &index.to_string(), GREY, CENTRED)).collect();
-    for (number, (Row { chain, abandoned }, names)) in (0..).zip(&rows) {
-        let y = 3.2 * LINE + ((sheet.size.1 - 2.0 * LINE) / rows.len() as f64).min(3.2 * FORK) * f64::from(number);
-        svg += &centred((START / 2.4, y), &wrapped(&plain(&names.join(", ")), 18, 3), INK);
-        svg += &block((START, y), if first == 1 { "start" } else { ".." }, (INK, PALE, PALE));
-
-        for index in first..=last {
-            let (left, before) = (x(index) - BLOCK.0 / 2.0, x(index - 1) + BLOCK.0 / 2.0);
-            if let Some(entry) = chain.get(index) {
-                let colour = hex(Colour::nth(entry.term as usize));
-                svg += &arrow(&[(left, y), (before, y)], INK, 2.0, "");
-                svg += &block((x(index), y), &entry.operation, (PAPER, colour, colour));
-            }
-
-            let Some((old, fork)) = abandoned.and_then(|old| Some((old, old.fork_from(chain)?))) else { continue };
-            if let Some(entry) = old.get(index).filter(|_| index >= fork) {
-                let parent = if index == fork.max(first) { y + BLOCK.1 / 3.0 } else { y + FORK };
-                svg += &arrow(&[(left, y + FORK), (before, parent)], RED, 2.0, "");
-                svg += &block(
-                    (x(index), y + FORK),
-                    &entry.operation,
-                    (hex(Colour::nth(entry.term as usize)), PAPER, RED),
-                );
-            }
-        }
+    // The rows share the height below the headings, but a few rows stay close enough to be compared.
+    let distance = ((sheet.size.1 - 2.0 * LINE) / rows.len() as f64).min(3.2 * FORK);
+    for (number, (row, names)) in rows.iter().enumerate() {
+        svg += &draw_row(row, names, columns, 3.2 * LINE + distance * number as f64);
     }
 
     let time = sheet.source.trace.instant(sheet.samples.moments.last()?.event);
     Some(Drawn { svg, legend: format!("The chains at {time}. Hollow: held earlier, then abandoned.") })
+}
+
+/// Draws the names of a row's nodes, their chain, and the branch that they have abandoned.
+fn draw_row(row: &Row<'_>, names: &[&str], columns: Columns, y: f64) -> String {
+    let mut svg = centred((START / 2.4, y), &wrapped(&plain(&names.join(", ")), 18, 3), INK);
+
+    // The first block that is drawn needs a parent to point to.
+    let origin = if columns.first == 1 { "start" } else { ".." };
+    svg += &block((START, y), origin, (INK, PALE, PALE));
+
+    for index in columns.first..=columns.last {
+        svg.extend(held_block(row, columns, index, y));
+        svg.extend(abandoned_block(row, columns, index, y));
+    }
+
+    svg
+}
+
+/// Draws a filled block of a row's chain, with its arrow. `None` if the chain has no such block.
+fn held_block(row: &Row<'_>, columns: Columns, index: u64, y: f64) -> Option<String> {
+    let entry = row.chain.get(index)?;
+    let colour = hex(Colour::nth(entry.term as usize));
+
+    let link = arrow(&columns.to_parent(index, y, y), INK, 2.0, "");
+    Some(link + &block((columns.x(index), y), &entry.operation, (PAPER, colour, colour)))
+}
+
+/// Draws a hollow block of the abandoned branch below its row, with its arrow. `None` before the fork, where the chain has the same blocks.
+fn abandoned_block(row: &Row<'_>, columns: Columns, index: u64, y: f64) -> Option<String> {
+    let branch = row.abandoned?;
+    let fork = branch.fork_from(row.chain)?;
+    let entry = branch.get(index).filter(|_| index >= fork)?;
+    let colour = hex(Colour::nth(entry.term as usize));
+
+    // The first block of the branch points up to the row, and ends below the arrow that is there already.
+    let is_first = index == fork.max(columns.first);
+    let parent_y = if is_first { y + BLOCK.1 / 3.0 } else { y + FORK };
+
+    let link = arrow(&columns.to_parent(index, y + FORK, parent_y), RED, 2.0, "");
+    Some(link + &block((columns.x(index), y + FORK), &entry.operation, (colour, PAPER, RED)))
 }
 
 fn block(centre: Point, words: &str, (ink, fill, edge): (&str, &str, &str)) -> String {
