@@ -1,4 +1,4 @@
-//! Runs every protocol, with each of its settings, under every kind of fault that its essay does not exclude.
+//! Runs every protocol, with each of its settings, under random faults that its essay does not exclude. `docs/testing.md` lists them.
 //!
 //! A storm that fails is saved as a scenario, and the message has the command that shows the run.
 

@@ -1,4 +1,4 @@
-//! Writes the storm of a model: a scenario with random requests and every kind of fault that the model allows.
+//! Writes the storm of a model: a scenario with random requests, and random faults that the model allows.
 //!
 //! Requests and faults begin within the first second. A fault lasts for at most 200 ms, and the run ends after 4 s.
 
