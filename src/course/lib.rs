@@ -16,7 +16,7 @@
 // - follow a mark to its student: in `src/course/grading/`: `submissions/single_files.rs` for downloads without folders,
 //   `roster/platforms.rs` and `roster/teams.rs` for their names, `formats/` for the files, `control.rs` for the proof that a 0
 //   needs, `record.rs` and `earlier.rs` for a regrading, `adjustments.rs` for corrections, `lateness.rs` and
-//   `platform_grades.rs` for what the roster adds, `cases.rs` for diagnoses, and `parts.rs` for `--partition` and
+//   `platform_grades.rs` for what the roster adds, `cases.rs` for diagnoses, `evidence.rs` for replays, and `parts.rs` for `--partition` and
 //   `merge`. `src/cli/files/locked_folder.rs` replaces the files
 // - a run is stuck: `course/lab/stalls.rs`, `scenario/run/stalls.rs`, `explain/stuck/mod.rs`
 
@@ -44,6 +44,7 @@ pub use assignment_folder::{AssignmentFolder, OWN_PREFIX, TEMPLATE};
 pub use grading::adjustments::{ADJUSTMENTS, Adjustments};
 pub use grading::cases::Cases;
 pub use grading::earlier::{changed_points, earlier_memos, keep_earlier_marks, withhold_others};
+pub use grading::evidence::{ClassEvidence, Evidence, REPLAYS, replay_files};
 pub use grading::formats::{CanvasImport, Sheet, csv_of_texts, gradescope_refusal};
 pub use grading::gradebook::{add_doubts, add_unmarked, why_withheld};
 pub use grading::lateness::describe_deadline;

@@ -6,6 +6,7 @@ use super::inspection::{inspect, statements};
 use super::sandbox::{Ended, run};
 use crate::assignment_folder::solution::ANSWER;
 use crate::lab::proofs::{CONDITIONS, first_conditions};
+use crate::similarity::SourceText;
 use crate::skeletons::solution;
 use crate::starter_crate::{Source, exam_files};
 use pessimist_node::SharedSort;
@@ -40,6 +41,18 @@ impl Examinee for Built<'_> {
 
     fn run(&self, task: &Task, patience: u64) -> Result<Ended, String> {
         run(Command::new(&self.program).current_dir(&self.folder), &task.line(), patience)
+    }
+
+    fn code(&self) -> Vec<SourceText> {
+        let read = |path: PathBuf| {
+            let within = path.strip_prefix(&self.folder).ok()?.to_str()?.replace('\\', "/");
+            Some((within, fs::read_to_string(&path).ok()?))
+        };
+
+        let mut paths = rust_files(&self.folder.join("src")).unwrap_or_default();
+        paths.retain(|path| *path != self.folder.join("src/main.rs"));
+        paths.push(self.folder.join(CONDITIONS));
+        paths.into_iter().filter_map(read).collect()
     }
 
     fn main_file(&self) -> Option<MainFile> {

@@ -5,12 +5,15 @@
 
 use super::oral_exam;
 use crate::assignments::{self, Assignment, How, Test};
-use crate::lab::{FailureKind, Finding, Hints, Lab, TestFailure};
+use crate::lab::{FailureKind, Finding, Hints, Lab, Replay, ReplayMethod, TestFailure};
 use crate::skeletons::test_list::ScriptName;
 use pessimist_scenario::Registry;
 use serde_json::{Value, json};
 use std::io::BufRead;
 use std::process::ExitCode;
+
+/// Follows the secret word in a line with a [`Replay`].
+const REPLAY_MARK: &str = "-replay";
 
 /// Runs one test in a crate's folder; sweeps begin with `first_seed`.
 pub fn take(lab: &Lab, test: &Test, first_seed: u64) -> Result<(), Box<Finding>> {
@@ -22,21 +25,34 @@ pub(crate) fn take_with_note(lab: &Lab, test: &Test, first_seed: u64) -> Result<
     let script = ScriptName::parse(test.scenario);
     let file = script.map_or(test.scenario.to_owned(), |script| script.scenario());
     let prepared = lab.load(&file, None).and_then(|scenario| lab.prepare(&scenario));
-    prepared.map_err(|finding| TestFailure { kind: FailureKind::NoVerdict, finding })?;
+    if let Err(finding) = prepared {
+        lab.announce(&file, ReplayMethod::Once);
+        return Err(TestFailure { kind: FailureKind::NoVerdict, finding });
+    }
 
     if let Some(script) = script {
         return lab.script(script, test.how, first_seed).map(|()| None);
     }
     match test.how {
-        How::Run => drop(lab.test_run(test.scenario, None)?),
-        How::Sweep(seeds) => {
-            lab.test_seeds(test.scenario, first_seed..first_seed.saturating_add(seeds))?;
+        How::Run => {
+            lab.announce(&file, ReplayMethod::Once);
+            lab.test_run(test.scenario, None)?;
+        }
+        How::Sweep(count) => {
+            let seeds = first_seed..first_seed.saturating_add(count);
+            lab.announce(&file, ReplayMethod::Sweep(seeds.clone()));
+            lab.test_seeds(test.scenario, seeds)?;
             if lab.has_promise(test.scenario) {
+                lab.announce(&file, ReplayMethod::Prove);
                 lab.check_conditions(test.scenario)?;
             }
         }
-        How::Explore if lab.has_promise(test.scenario) => lab.prove(test.scenario)?,
+        How::Explore if lab.has_promise(test.scenario) => {
+            lab.announce(&file, ReplayMethod::Prove);
+            lab.prove(test.scenario)?;
+        }
         How::Explore => {
+            lab.announce(&file, ReplayMethod::Search);
             let (_, limit) = lab.test_search(test.scenario, None)?;
             return Ok(limit.map(|limit| format!("the search of {} has tried {limit}", test.scenario)));
         }
@@ -61,8 +77,10 @@ pub(super) fn sit_in(lab: Lab, task: &Task) {
     let word = task.word.clone();
     let say = move |result: &Value| println!("\n{word} {result}");
     let last = say.clone();
+    let replay_word = format!("{}{REPLAY_MARK}", task.word);
     let lab = lab
         .with_hints(Hints::Story)
+        .with_replays(move |replay| println!("\n{replay_word} {}", json!(replay)))
         .watched_from_outside(move |finding| last(&result_of(Err(finding.clone().into()))));
     say(&match task.what {
         What::Test(test) => result_of(take_with_note(&lab, &task.assignment.exam[test], task.first_seed)),
@@ -111,9 +129,19 @@ impl Task {
 
     /// Extracts the result from the process's output; `None` if there is no valid result line.
     pub fn result(&self, printed: &str) -> Option<Value> {
-        let line = printed.lines().rev().find_map(|line| line.strip_prefix(&format!("{} ", self.word)))?;
-        serde_json::from_str(line).ok()
+        last_value(printed, &self.word)
     }
+
+    /// Extracts the last replay that the process has announced.
+    pub(super) fn replay(&self, printed: &str) -> Option<Replay> {
+        serde_json::from_value(last_value(printed, &format!("{}{REPLAY_MARK}", self.word))?).ok()
+    }
+}
+
+/// Reads the last line that begins with a word.
+fn last_value(printed: &str, word: &str) -> Option<Value> {
+    let line = printed.lines().rev().find_map(|line| line.strip_prefix(word)?.strip_prefix(' '))?;
+    serde_json::from_str(line).ok()
 }
 
 fn result_of(result: Result<Option<String>, TestFailure>) -> Value {

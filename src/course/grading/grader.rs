@@ -7,15 +7,17 @@
 use super::cases::{CaseMarker, Cases};
 use super::clean_build::{Built, Downloads, write};
 use super::control::{Control, Started, Withheld, WorkingTests};
+use super::evidence::Evidence;
 use super::exam::{Task, What};
 use super::examiner::{Case, Caught, own_scenarios};
 use super::gradebook::{Marked, Outcome, Part};
 use super::memo;
 use super::sandbox::{BUSY, Ended, run};
 use crate::assignments::Assignment;
-use crate::lab::FailureKind;
 use crate::lab::failures::ANOTHER_RUN;
+use crate::lab::{FailureKind, Replay};
 use crate::programs::versions::rust_version;
+use crate::similarity::SourceText;
 use crate::skeletons::solution_path;
 use crate::starter_crate::{Source, exam_files, examiner_files};
 use pessimist_explore::in_parallel;
@@ -72,6 +74,7 @@ pub(super) struct TestResult {
     /// The finding of a failed test, without the student's next steps.
     pub without_next: Option<String>,
     pub kind: FailureKind,
+    replay: Option<Replay>,
 }
 
 impl TestResult {
@@ -87,6 +90,8 @@ pub(super) trait Examinee: Sync {
     fn patience(&self) -> u64;
     /// Does a task in a separate process.
     fn run(&self, task: &Task, patience: u64) -> Result<Ended, String>;
+    /// Returns the sources that are tested, without our library.
+    fn code(&self) -> Vec<SourceText>;
     fn main_file(&self) -> Option<MainFile>;
     /// Returns the submission without a statement of its main file; `None` if it then does not build.
     fn without(&self, main: &MainFile, lines: &RangeInclusive<usize>) -> Option<Box<dyn Examinee + '_>>;
@@ -171,10 +176,15 @@ impl Grader<'_> {
     }
 
     pub fn mark(&self, submission: &Path) -> Marked {
-        self.mark_crate(submission, &WorkingTests::default(), &Cases::default())
+        self.mark_crate(submission, &WorkingTests::default(), &Cases::default()).0
     }
 
-    pub(super) fn mark_crate(&self, submission: &Path, working_tests: &WorkingTests, cases: &Cases) -> Marked {
+    pub(super) fn mark_crate(
+        &self,
+        submission: &Path,
+        working_tests: &WorkingTests,
+        cases: &Cases,
+    ) -> (Marked, Evidence) {
         let name = name_of(submission);
         let control_name = format!(".control-{name}");
         let start = || -> Started<'_> { Ok(Box::new(self.build_solution(&control_name)?)) };
@@ -192,17 +202,18 @@ impl Grader<'_> {
         let marked = self.build_and_examine(submission, &control);
         self.delete_programs(&name);
         self.delete_programs(&control_name);
-        marked.unwrap_or_else(|Withheld(why)| Marked::withheld(&name, &why))
+        marked.unwrap_or_else(|Withheld(why)| (Marked::withheld(&name, &why), Evidence::default()))
     }
 
-    fn build_and_examine(&self, submission: &Path, control: &Control) -> Result<Marked, Withheld> {
+    fn build_and_examine(&self, submission: &Path, control: &Control) -> Result<(Marked, Evidence), Withheld> {
         let mut marked = Marked { name: name_of(submission), ..Marked::default() };
         let built = control.confirm(|| {
             marked.notes.clear();
             self.build(submission, &mut marked.notes)
         })?;
+        let mut evidence = Evidence::default();
         match built {
-            Ok(Some(built)) => self.examine(&built, control, &mut marked)?,
+            Ok(Some(built)) => evidence = self.examine(&built, control, &mut marked)?,
             Ok(None) => {}
             Err(why) => {
                 marked.notes.push(why);
@@ -211,34 +222,42 @@ impl Grader<'_> {
         }
 
         marked.parts = self.understanding(self, control, submission, &mut marked.notes)?;
-        Ok(marked)
+        Ok((marked, evidence))
     }
 
-    /// Adds the outcomes of the tests to a grade, and the questions for an oral exam.
+    /// Adds the outcomes of the tests to a grade, and the questions for an oral exam. Returns the evidence for the failed tests.
     pub(super) fn examine(
         &self,
         built: &dyn Examinee,
         control: &Control,
         marked: &mut Marked,
-    ) -> Result<(), Withheld> {
+    ) -> Result<Evidence, Withheld> {
         (self.say)(format!("grading {}", marked.name));
-        self.take_all(built, control, marked)?;
+        let replays = self.take_all(built, control, marked)?;
+        // The questions change the code of a crate, so it is read before them.
+        let code = if replays.is_empty() { Vec::new() } else { built.code() };
+
         if self.is_viva {
             (self.say)(format!("preparing questions for {}", marked.name));
             marked.questions = self.questions(built, marked);
         }
-        Ok(())
+        Ok(Evidence { code, replays })
     }
 
-    /// Runs all tests: first one alone, then the others in parallel.
-    fn take_all(&self, built: &dyn Examinee, control: &Control, marked: &mut Marked) -> Result<(), Withheld> {
+    /// Runs all tests: first one alone, then the others in parallel. Returns the replays of those that fail.
+    fn take_all(
+        &self,
+        built: &dyn Examinee,
+        control: &Control,
+        marked: &mut Marked,
+    ) -> Result<BTreeMap<usize, Replay>, Withheld> {
         let full = built.patience();
         let first = control.confirm_test(built, 0, full, self.take(built, 0, full))?;
         if first.kind == FailureKind::Unrepeatable {
             // The grade would differ each time.
             marked.outcomes = vec![Outcome::Void(format!("not run: {ANOTHER_RUN}")); self.assignment.exam.len()];
             marked.outcomes[0] = first.outcome;
-            return Ok(());
+            return Ok(first.replay.into_iter().map(|replay| (0, replay)).collect());
         }
 
         let patience = if first.outcome.is_endless() { full.div_ceil(IMPATIENCE) } else { full };
@@ -249,12 +268,14 @@ impl Grader<'_> {
             results.push(control.confirm_test(built, test, patience, result)?);
         }
 
-        for TestResult { outcome, note, .. } in results {
+        let mut replays = BTreeMap::new();
+        for (test, TestResult { outcome, note, replay, .. }) in results.into_iter().enumerate() {
             let note = note.filter(|note| !marked.notes.contains(note));
             marked.outcomes.push(outcome);
             marked.notes.extend(note);
+            replays.extend(replay.map(|replay| (test, replay)));
         }
-        Ok(())
+        Ok(replays)
     }
 
     /// Runs one test in a separate process.
@@ -268,6 +289,7 @@ impl Grader<'_> {
                     note: None,
                     without_next: None,
                     kind: FailureKind::Ordinary,
+                    replay: None,
                 };
             }
         };
@@ -286,7 +308,8 @@ impl Grader<'_> {
         };
         let without_next = result["without_next"].as_str().map(str::to_owned);
         let kind = serde_json::from_value(result["kind"].clone()).unwrap_or_default();
-        TestResult { outcome, note, without_next, kind }
+        let replay = task.replay(&ended.printed).filter(|_| outcome != Outcome::Passed);
+        TestResult { outcome, note, without_next, kind, replay }
     }
 
     /// Returns a task with a random secret word.

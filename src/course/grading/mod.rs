@@ -10,6 +10,7 @@ pub(crate) mod cases;
 mod clean_build;
 mod control;
 pub(crate) mod earlier;
+pub(crate) mod evidence;
 pub mod exam;
 pub mod examiner;
 pub(crate) mod formats;

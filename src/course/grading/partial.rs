@@ -3,6 +3,7 @@
 //! A file begins with a keyed hash of the submission and its marks. The key is derived from the secret, the assignment, the options and
 //! the program, and is stored nowhere. So a file counts only if none of these has changed, and writing one needs the secret.
 
+use super::evidence::Evidence;
 use super::gradebook::{Marked, Outcome};
 use super::grader::{Grader, NO_ANSWER};
 use super::saved::SavedMarks;
@@ -32,23 +33,24 @@ impl<'a> PartialMarks<'a> {
     }
 
     /// Returns the marks that an earlier grading has saved for exactly this submission.
-    pub fn load(&self, submission: &Submission) -> Option<Marked> {
+    pub fn load(&self, submission: &Submission) -> Option<(Marked, Evidence)> {
         let text = fs::read_to_string(self.path(submission)).ok()?;
         let (seal, marks) = text.split_once('\n')?;
         if blake3::Hash::from_hex(seal).ok()? != self.seal(submission, marks) {
             return None;
         }
-        Some(serde_json::from_str::<SavedMarks>(marks).ok()?.into_marked(submission.name.clone()))
+        let (marks, evidence): (SavedMarks, Evidence) = serde_json::from_str(marks).ok()?;
+        Some((marks.into_marked(submission.name.clone()), evidence))
     }
 
     /// Saves marks. Marks with a failed build or a process without a result are not saved, because the cause can
     /// be Ctrl-C or a full disk.
-    pub fn save(&self, submission: &Submission, marked: &Marked) -> io::Result<()> {
+    pub fn save(&self, submission: &Submission, marked: &Marked, evidence: &Evidence) -> io::Result<()> {
         let is_void = marked.outcomes.is_empty() || marked.outcomes.iter().any(|it| matches!(it, Outcome::Void(_)));
         if is_void || marked.parts.iter().any(|part| part.said == NO_ANSWER) {
             return Ok(());
         }
-        let marks = json!(SavedMarks::new(marked)).to_string();
+        let marks = json!([SavedMarks::new(marked), evidence]).to_string();
         private_folder().recursive(true).create(&self.folder)?;
         replace_file(&self.path(submission), format!("{}\n{marks}", self.seal(submission, &marks)))
     }

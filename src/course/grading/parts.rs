@@ -3,6 +3,7 @@
 //! Each machine reads the whole class and marks every n-th submission. Its file has these marks and all else that the reports need, so a
 //! merge needs neither the submissions nor the assignment nor the secret. Hashes show whether two parts had the same inputs.
 
+use super::evidence::ClassEvidence;
 use super::gradebook::{Class, Gradebook, LateRule, Marked};
 use super::grader::Grader;
 use super::record::Bases;
@@ -39,6 +40,7 @@ pub struct Graded {
     pub code: Vec<Vec<SourceText>>,
     pub given: Vec<SourceText>,
     pub bases: Bases,
+    pub evidence: ClassEvidence,
 }
 
 impl Graded {
@@ -66,6 +68,9 @@ struct PartFile {
     /// Parts up to version 0.3.0 have none.
     #[serde(default)]
     bases: Bases,
+    /// Parts up to version 0.6.0 have none.
+    #[serde(default)]
+    evidence: ClassEvidence,
 }
 
 /// Everything that the parts of one grading have in common.
@@ -149,9 +154,17 @@ impl WholeGrading {
     }
 
     /// Formats the file of a part, with the marks and the code of each of its submissions.
-    pub fn into_part(self, part: Part, marked: &[Marked], code: Vec<Vec<SourceText>>, bases: Bases) -> String {
+    pub fn into_part(
+        self,
+        part: Part,
+        marked: &[Marked],
+        code: Vec<Vec<SourceText>>,
+        bases: Bases,
+        evidence: ClassEvidence,
+    ) -> String {
         let marks = marked.iter().map(SavedMarks::new).zip(code).collect();
-        let file = PartFile { grading: FORMAT_VERSION, part: [part.number, part.of], whole: self, marks, bases };
+        let file =
+            PartFile { grading: FORMAT_VERSION, part: [part.number, part.of], whole: self, marks, bases, evidence };
         serde_json::to_string(&file).expect("all keys are texts") + "\n"
     }
 
@@ -215,6 +228,7 @@ pub fn merge_grading(files: &[(String, Vec<u8>)]) -> Result<Graded, String> {
 fn join(mut parts: Vec<PartFile>) -> Graded {
     let mut marks: Vec<_> = parts.iter_mut().map(|part| std::mem::take(&mut part.marks).into_iter()).collect();
     let bases = parts.iter().flat_map(|part| part.bases.clone()).collect();
+    let evidence = parts.iter_mut().flat_map(|part| std::mem::take(&mut part.evidence)).collect();
     let of = marks.len();
     let WholeGrading { assignment, submissions, unmarked, class, given, .. } = parts.swap_remove(0).whole;
     let next = |(index, (name, _)): (usize, (String, String))| {
@@ -223,7 +237,15 @@ fn join(mut parts: Vec<PartFile>) -> Graded {
     };
     let (mut marked, code): (Vec<Marked>, Vec<_>) = submissions.into_iter().enumerate().map(next).unzip();
     marked.extend(unmarked.iter().map(|(name, why)| Marked::withheld(name, why)));
-    Graded { assignment: assignment.leak(), marked, class: class.map(SavedClass::into_class), code, given, bases }
+    Graded {
+        assignment: assignment.leak(),
+        marked,
+        class: class.map(SavedClass::into_class),
+        code,
+        given,
+        bases,
+        evidence,
+    }
 }
 
 impl PartFile {

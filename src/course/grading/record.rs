@@ -1,5 +1,6 @@
 //! The record in a folder of marks. It has all that the next grading needs, so that it does not depend on files which a teacher may edit.
 
+use super::evidence::ClassEvidence;
 use super::grader::Grader;
 use super::parts::{hash, hashed_secret};
 use crate::assignments::Assignment;
@@ -20,6 +21,9 @@ pub struct Record {
     pub files: BTreeMap<String, String>,
     /// The marks before the adjustments, in the form of `marks.json`; null in a new folder.
     pub marks: Value,
+    /// Records up to version 0.6.0 have none.
+    #[serde(default)]
+    pub evidence: ClassEvidence,
 }
 
 /// The basis of each mark, by the name of its submission.
@@ -38,8 +42,8 @@ pub struct Basis {
 }
 
 impl Record {
-    pub fn new(marks: Value, bases: Bases) -> Record {
-        Record { record: FORMAT_VERSION, bases, files: BTreeMap::new(), marks }
+    pub fn new(marks: Value, bases: Bases, evidence: ClassEvidence) -> Record {
+        Record { record: FORMAT_VERSION, bases, files: BTreeMap::new(), marks, evidence }
     }
 
     pub fn parse(bytes: &[u8]) -> Result<Record, String> {
@@ -53,7 +57,7 @@ impl Record {
     /// Makes a record from `marks.json`, because folders up to version 0.3.0 have none.
     pub fn from_marks(bytes: &[u8]) -> Result<Record, String> {
         let marks = serde_json::from_str(&decoded_leniently(bytes)).map_err(|error| error.to_string())?;
-        Ok(Record::new(marks, Bases::new()))
+        Ok(Record::new(marks, Bases::new(), ClassEvidence::new()))
     }
 
     pub fn text(&self) -> String {

@@ -40,8 +40,14 @@ impl Lab {
     pub(super) fn feedback(&self, file: &str, secret: Option<u64>, seeds: u64) -> Result<(), TestFailure> {
         let scenario = self.load(file, secret)?;
         let runner = self.prepare(&scenario)?;
+        let judged = runner.judge(scenario.plan.seed);
+        let in_short = self.in_short(&scenario, &judged);
         // The time limit may end this process before the explanation is complete.
-        (self.last_words)(&self.in_short(&scenario, &runner.judge(scenario.plan.seed)));
+        (self.last_words)(&in_short);
+        if secret.is_some() {
+            self.announce_failure(file, &scenario, judged.as_ref().ok(), &in_short.headline);
+        }
+
         let others = 0..seeds.saturating_mul(OTHER_SEEDS);
         let open = match secret {
             Some(_) => first_failing_seed(&*runner, others, &|judged| Purpose::TestSweep.fails(&scenario, &judged)),
@@ -60,7 +66,7 @@ impl Lab {
     }
 
     /// Returns the failure in a line, without its explanation.
-    fn in_short(&self, scenario: &Scenario, judged: &Judged) -> Finding {
+    pub(super) fn in_short(&self, scenario: &Scenario, judged: &Judged) -> Finding {
         let headline = match judged {
             Ok(run) => Purpose::Test.failure(scenario, run).map(|it| it.describe(scenario, run)).unwrap_or_default(),
             Err(failure) => failure.to_string(),

@@ -2,7 +2,7 @@
 
 use super::feedback::{ENDS, saved_as};
 use super::short_run::save_run;
-use super::{Finding, Lab, TestFailure, cannot_be_run};
+use super::{Finding, Lab, ReplayMethod, TestFailure, cannot_be_run};
 use pessimist_explore::hunt::{Find, Hunt, hunt_with_details};
 use pessimist_explore::sweep::Trouble;
 use pessimist_scenario::{Scenario, hunt_limits};
@@ -24,6 +24,7 @@ impl Lab {
         if hunt_limits(&scenario).is_none_or(|limits| limits.down.is_none()) {
             self.each_seed(file, seed..seed.saturating_add(OWN_RUNS))?;
         }
+        self.announce(file, ReplayMethod::Hunt { seed });
         let run = format!("{file}, in a hunt");
         let failure = |headline: String| Box::new(Finding { run: run.clone(), headline, ..Finding::default() });
         let hunt = Hunt { seed, runs: u64::MAX, guided: true };
@@ -54,6 +55,7 @@ impl Lab {
         if self.is_exam {
             // The time limit may end this process before the explanation is complete.
             (self.last_words)(&Finding { headline: find.counterexample.what.clone(), ..Finding::default() });
+            self.announce_failure(file, &found, judged.as_ref().ok(), &find.counterexample.what);
             return self.to_save(&saved_as(file), &self.smaller(&found, &judged).unwrap_or(found));
         }
         if self.effort == 0 {

@@ -1,7 +1,7 @@
 //! Runs the tests of an earlier part of a lab with the protocol of a later part. A hidden scenario names such parts in `inherits`.
 
 use super::short_run::{FOLDER, save_run};
-use super::{Lab, TestFailure, cannot_be_run};
+use super::{Lab, ReplayMethod, TestFailure, cannot_be_run};
 use crate::assignments::{self, Assignment, How, Test};
 use crate::skeletons::test_list::HIDDEN;
 use pessimist_program::locked;
@@ -56,8 +56,15 @@ impl Lab {
         locked(&self.inherited).insert(file.clone(), text.clone());
 
         let result = match test.how {
-            How::Sweep(count) => self.each_seed(&file, seeds.start..seeds.end.min(seeds.start.saturating_add(count))),
-            _ => self.test_run(&file, None).map(drop),
+            How::Sweep(count) => {
+                let seeds = seeds.start..seeds.end.min(seeds.start.saturating_add(count));
+                self.announce(&file, ReplayMethod::Sweep(seeds.clone()));
+                self.each_seed(&file, seeds)
+            }
+            _ => {
+                self.announce(&file, ReplayMethod::Once);
+                self.test_run(&file, None).map(drop)
+            }
         };
         result.map_err(|mut failure| {
             failure.finding.details.push(format!("inherited from {}: {}", part.name, test.name));

@@ -13,6 +13,7 @@ pub(super) mod predictions;
 pub(super) mod proofs;
 mod regressions;
 mod repetition;
+mod replays;
 mod script_failures;
 mod scripts;
 mod searches;
@@ -27,6 +28,7 @@ pub use finding::Finding;
 pub(crate) use finding::{FailureKind, TestFailure};
 pub use predictions::{Kinds, compare, facts};
 pub(crate) use regressions::Passed;
+pub(crate) use replays::{Replay, ReplayMethod};
 pub use short_run::save_file;
 
 use crate::assignments::Assignment;
@@ -55,6 +57,8 @@ pub struct Lab {
     most_seeds: u64,
     patience: Duration,
     last_words: Box<LastWords>,
+    /// Learns how to repeat a failure, in an exam.
+    listener: Option<Box<replays::Listener>>,
     /// Whether the student knows neither the hidden scenarios nor the seeds.
     is_exam: bool,
     /// The name of the student's program, if the protocols are not in Rust.
@@ -129,6 +133,7 @@ impl Lab {
             most_seeds: u64::MAX,
             patience: PATIENCE,
             last_words: Box::new(|finding| eprintln!("\n{finding}\n")),
+            listener: None,
             is_exam: false,
             program: None,
             command: Arc::new(|verb, file, options| format!("cargo run -- {verb} {file}{options}")),

@@ -48,6 +48,7 @@ impl Lab {
         let path = format!("found-{}-{function}.ron", script.name.stem());
         // The time limit may end this process before the explanation is complete.
         (self.last_words)(&self.own_words(file, &driven));
+        self.announce_script(file, &driven, secret);
 
         let Some((seed, open)) = self.open_failure(script, secret, &driven) else {
             return without_run(self.replayed(file, &path, &self.as_scenario(file, &driven, secret), &driven));
@@ -65,6 +66,17 @@ impl Lab {
         }
         failure.finding.next.insert(0, self.saving(&path, &text));
         failure
+    }
+
+    /// Announces a failed run as the scenario that repeats it.
+    fn announce_script(&self, file: &str, driven: &Driven<'_>, seed: u64) {
+        let Ok(scenario) = Scenario::parse(file, &self.as_scenario(file, driven, seed), None) else { return };
+        let finding = match (&driven.outcome, &driven.judged) {
+            (Outcome::Passed | Outcome::Stopped, Some(judged)) => self.in_short(&scenario, judged),
+            _ => self.own_words(file, driven),
+        };
+        let run = driven.judged.as_ref().and_then(|judged| judged.as_ref().ok());
+        self.announce_failure(file, &scenario, run, &finding.headline);
     }
 
     /// Returns a failing run whose seed is no secret.

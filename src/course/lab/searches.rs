@@ -1,6 +1,6 @@
 //! The search of a test. If it stops at its limit of states or steps, random walks go on beyond that limit, and the test says so.
 
-use super::{Explored, FailureKind, Finding, Lab, TestFailure};
+use super::{Explored, FailureKind, Finding, Lab, ReplayMethod, TestFailure};
 use pessimist_explain::Standing;
 use pessimist_explore::{
     Ended, Limits, Options, Report, SearchStrategy, Searched, add_ignored_arrivals, has_judged_nothing, limits_of,
@@ -116,6 +116,7 @@ impl Lab {
         if walks > 0 && report.found.is_some() {
             finding.told = format!("A random walk there, after a search of {} states", grouped(report.states));
             finding.next = next_steps(&format!(" --manner walk --walks {walks} --max-depth {steps}"));
+            self.announce(file, ReplayMethod::Walks { count: walks, steps });
         }
         self.add_found_run(&scenario, searched, &mut finding);
         Err(finding.into())

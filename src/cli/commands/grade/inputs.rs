@@ -56,6 +56,12 @@ impl Inputs {
         for unmarked in &unmarked {
             message!("warning: {}", describe(unmarked));
         }
+        for submission in &submissions {
+            submission
+                .ungraded
+                .iter()
+                .for_each(|note| message!("note: {}: {}", shown(&submission.name), shown(note)));
+        }
         let mut inputs = Inputs { folder, assignment, definition, submissions, unmarked, class: None, earlier };
         inputs.class = inputs.read_class(&invocation.inputs, grade, roster)?;
         Ok(inputs)

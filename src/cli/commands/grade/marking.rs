@@ -6,7 +6,7 @@ use crate::error::{CliError, Exit};
 use crate::output::message;
 use crate::progress::{Progress, interrupted, interruptible};
 use pessimist_course::grading::{Grader, Marked};
-use pessimist_course::{AssignmentFolder, ClassGrader, PartialMarks, Submission};
+use pessimist_course::{AssignmentFolder, ClassGrader, Evidence, PartialMarks, Submission};
 use pessimist_explore::in_parallel;
 use pessimist_trace::count_of;
 use pessimist_trace::files::{remove_temporaries, user_folder};
@@ -53,7 +53,7 @@ pub(super) struct Marking<'a> {
     submissions: &'a [Submission],
     partial: PartialMarks<'a>,
     /// The marks of each submission from an earlier grading.
-    resumed: Vec<Option<Marked>>,
+    resumed: Vec<Option<(Marked, Evidence)>>,
 }
 
 impl<'a> Marking<'a> {
@@ -81,31 +81,31 @@ impl<'a> Marking<'a> {
         Ok(Marking { submissions, partial, resumed })
     }
 
-    /// Returns the marks of all submissions, whose copies are in `folders`.
+    /// Returns the marks and the evidence of all submissions, whose copies are in `folders`.
     pub fn finish(
         &self,
         grader: &ClassGrader<'_>,
         folders: &[PathBuf],
         pool: &rayon::ThreadPool,
         bar: &Progress,
-    ) -> Vec<Marked> {
+    ) -> Vec<(Marked, Evidence)> {
         let warning = Once::new();
         in_parallel(Some(pool), folders.len(), &|index| {
             let submission = &self.submissions[index];
-            let mut marked = self.resumed[index].clone().unwrap_or_else(|| {
-                let marked = grader.mark(&folders[index]);
+            let (mut marked, evidence) = self.resumed[index].clone().unwrap_or_else(|| {
+                let (marked, evidence) = grader.mark(&folders[index]);
                 // Another thread receives Ctrl-C, perhaps after this one has seen a build or a test die of it.
                 std::thread::park_timeout(POLL);
                 exit_if_interrupted();
-                if let Err(error) = self.partial.save(submission, &marked) {
+                if let Err(error) = self.partial.save(submission, &marked, &evidence) {
                     let help = "choose another folder with --work DIR";
                     warning.call_once(|| message!("warning: partial marks cannot be saved: {error}; {help}"));
                 }
-                marked
+                (marked, evidence)
             });
             marked.notes.extend(submission.notes.iter().cloned());
             bar.advance(1);
-            marked
+            (marked, evidence)
         })
     }
 

@@ -22,7 +22,8 @@ use inputs::{Inputs, read_memos};
 use marking::{Marking, cleaning_up};
 use pessimist_course::grading::{CASE, Grader, Marked, Moment, Outcome, deadline};
 use pessimist_course::{
-    Bases, Cases, ClassGrader, Copies, Graded, Submission, Unmarked, WholeGrading, is_in_part, why_withheld,
+    Bases, Cases, ClassEvidence, ClassGrader, Copies, Evidence, Graded, Submission, Unmarked, WholeGrading,
+    is_in_part, why_withheld,
 };
 use pessimist_explore::in_parallel;
 use pessimist_explore::sweep::Part;
@@ -50,7 +51,7 @@ pub struct Grade {
     /// Write the grades to this file
     #[arg(long, value_name = "FILE")]
     pub out: Option<PathBuf>,
-    /// Write the grades in all formats into this folder, with feedback for each student and a list of similar submissions
+    /// Write the grades in all formats into this folder, with feedback for each student, commands that replay the failed tests, and a list of similar submissions
     #[arg(long, value_name = "DIR", conflicts_with_all = ["format", "out", "cases"])]
     pub reports: Option<PathBuf>,
     /// The course's students, as a table (CSV): name, number, login or folder. Students who handed in nothing get 0 points
@@ -188,6 +189,13 @@ struct Share {
     submissions: Vec<Submission>,
 }
 
+/// The results for the submissions of a [`Share`].
+struct Results {
+    marked: Vec<Marked>,
+    bases: Bases,
+    evidence: ClassEvidence,
+}
+
 fn grade_copies(
     invocation: &Invocation,
     grade: &Grade,
@@ -221,7 +229,8 @@ fn grade_copies(
     }
     let marking = Marking::resume(grade, &grader, inputs, &share.submissions)?;
     let class = prepare()?;
-    let marked = marking.finish(&class, folders, &pool, bar);
+    let (marked, evidence): (Vec<Marked>, Vec<Evidence>) =
+        marking.finish(&class, folders, &pool, bar).into_iter().unzip();
     bar.clear();
 
     // The reasons come first, because the same trouble can prevent the writing.
@@ -231,9 +240,11 @@ fn grade_copies(
     }
     let graded = marked.iter().zip(folders).filter(|(marked, _)| why_withheld(marked).is_none());
     let bases = graded.map(|(marked, folder)| (marked.name.clone(), class.basis(folder))).collect();
+    let evidence = marked.iter().map(|marked| marked.name.clone()).zip(evidence).collect();
+    let results = Results { marked, bases, evidence };
     match (share.part, &grade.out) {
-        (Some(part), Some(out)) => write_part(invocation, &grader, inputs, (part, out), &marked, folders, bases)?,
-        _ => write_marks(invocation, grade, inputs, marked, folders, bases)?,
+        (Some(part), Some(out)) => write_part(invocation, &grader, inputs, (part, out), folders, results)?,
+        _ => write_marks(invocation, grade, inputs, folders, results)?,
     }
 
     // After the repair of a folder that is not marked, only that one has to be graded.
@@ -285,9 +296,8 @@ fn write_marks(
     invocation: &Invocation,
     grade: &Grade,
     inputs: &Inputs,
-    mut marked: Vec<Marked>,
     folders: &[PathBuf],
-    bases: Bases,
+    Results { mut marked, bases, evidence }: Results,
 ) -> Result<(), CliError> {
     marked.extend(inputs.unmarked.iter().map(Unmarked::entry));
     let graded = Graded {
@@ -297,6 +307,7 @@ fn write_marks(
         code: folders.iter().map(|folder| code_of(folder)).collect(),
         given: given_code(invocation, inputs)?,
         bases,
+        evidence,
     };
     grade.destination().write(&invocation.inputs, &graded)
 }
@@ -306,15 +317,14 @@ fn write_part(
     grader: &Grader<'_>,
     inputs: &Inputs,
     (part, out): (Part, &Path),
-    marked: &[Marked],
     folders: &[PathBuf],
-    bases: Bases,
+    Results { marked, bases, evidence }: Results,
 ) -> Result<(), CliError> {
     let handed_in = (&inputs.submissions[..], &inputs.unmarked[..]);
     let given = given_code(invocation, inputs)?;
     let whole = WholeGrading::new(grader, invocation.sources, handed_in, inputs.class.as_ref(), given);
     let code = folders.iter().map(|folder| code_of(folder)).collect();
-    write_file(&invocation.inputs, out, &whole.into_part(part, marked, code, bases))?;
+    write_file(&invocation.inputs, out, &whole.into_part(part, &marked, code, bases, evidence))?;
     print(&format!(
         "part {part}: {} of {} graded, in {}\nWhen all parts are done:  pessimist merge FILE... --reports DIR",
         marked.len(),

@@ -13,8 +13,8 @@ use pessimist_course::grading::{Gradebook, Marked, Report, rust_files};
 use pessimist_course::similarity::{SourceText, compare};
 use pessimist_course::starter_crate::{self, Source};
 use pessimist_course::{
-    AssignmentFolder, CanvasImport, Graded, Record, changed_points, earlier_memos, is_program, keep_earlier_marks,
-    program_sources, why_withheld,
+    AssignmentFolder, CanvasImport, Graded, REPLAYS, Record, changed_points, earlier_memos, is_program,
+    keep_earlier_marks, program_sources, replay_files, why_withheld,
 };
 use pessimist_trace::{count_of, shown};
 use std::collections::BTreeMap;
@@ -35,7 +35,7 @@ pub(super) fn try_reports(
     let blank = names.iter().map(|name| Marked { name: name.clone(), ..Marked::default() }).collect();
     let paths = Gradebook::new(assignment, blank).reports(',').into_iter().map(|report| report.path);
     paths
-        .chain([SIMILAR, CANVAS].map(str::to_owned))
+        .chain([SIMILAR, CANVAS, REPLAYS].map(str::to_owned))
         .try_for_each(|path| try_writing(inputs, Some(&with_folder(folder.join(path))?)))
 }
 
@@ -76,10 +76,10 @@ pub(super) fn write_reports(inputs: &InputFiles, folder: &Path, graded: &Graded)
         "unchanged, because it compares a whole class".to_owned()
     };
 
-    let mut bases = graded.bases.clone();
-    bases.retain(|name, _| !kept.contains(name));
-    bases.extend(marks.earlier.bases.clone().into_iter().filter(|(name, _)| kept.contains(name)));
-    marks.replace(inputs, reports, Record::new(book.as_json(), bases), graded.separator())?;
+    let bases = with_kept(&graded.bases, &marks.earlier.bases, &kept);
+    let evidence = with_kept(&graded.evidence, &marks.earlier.evidence, &kept);
+    reports.extend(replay_files(&book, &evidence));
+    marks.replace(inputs, reports, Record::new(book.as_json(), bases, evidence), graded.separator())?;
 
     sheet.warnings.iter().for_each(|line| message!("warning: {}", shown(line)));
     note_differences(&marks.earlier, graded, &kept);
@@ -88,6 +88,17 @@ pub(super) fn write_reports(inputs: &InputFiles, folder: &Path, graded: &Graded)
         message!("note: this grading changes points in marks.csv:{lines}");
     }
     print_summary(folder, graded, &kept, &canvas, &similar)
+}
+
+/// Returns a value for each submission: the earlier one if its marks are kept, and else the new one.
+fn with_kept<T: Clone>(
+    new: &BTreeMap<String, T>,
+    earlier: &BTreeMap<String, T>,
+    kept: &[String],
+) -> BTreeMap<String, T> {
+    let new = new.iter().filter(|(name, _)| !kept.contains(name));
+    let earlier = earlier.iter().filter(|(name, _)| kept.contains(name));
+    new.chain(earlier).map(|(name, value)| (name.clone(), value.clone())).collect()
 }
 
 /// Says if the earlier marks were made with other tests, another secret or other versions.
@@ -145,6 +156,7 @@ fn print_summary(
          feedback/          a page for each student, without anything about others\n\
          gradescope/        results.json for each submission\n\
          {canvas}github-classroom.csv\n\
+         replays.txt        only for you: a command that replays each failed test\n\
          similar.txt        {similar}{unmarked}",
         count_of(marked.len(), "submission"),
         folder.display()

@@ -184,6 +184,10 @@ impl Examinee for CleanCopy<'_> {
         self.ask(Some(task.line()), patience)
     }
 
+    fn code(&self) -> Vec<SourceText> {
+        self.sources.clone()
+    }
+
     fn main_file(&self) -> Option<MainFile> {
         let text = self.sources.first()?.1.clone();
         Some(MainFile { path: self.language.main_file(), statements: statements(self.language, &text), text })

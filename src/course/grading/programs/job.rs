@@ -32,6 +32,9 @@ pub(super) enum Job {
 /// The time for one step of a program, as a fraction of the time for a test of a crate: 10 s by default, so that a busy machine does no harm.
 const STEPS_PER_TEST: u64 = 6;
 
+/// The only variables of the teacher that a job gets. The command `java` of macOS is a stub, which finds Java through `JAVA_HOME`.
+const PASSED_ON: [&str; 2] = ["PATH", "JAVA_HOME"];
+
 /// The command that calls [`serve`], and the CPU seconds for a test of a crate.
 #[derive(Clone)]
 pub(super) struct Server {
@@ -43,7 +46,8 @@ impl Server {
     /// Does a job in a process that has this folder and this limit of CPU seconds. The programs that it starts inherit both.
     pub fn run(&self, job: &Job, folder: &Path, patience: u64) -> Result<Ended, String> {
         let mut command = Command::new(self.words.first().ok_or("there is no command for the exam")?);
-        command.args(&self.words[1..]).current_dir(folder).envs(std::env::var_os("PATH").map(|path| ("PATH", path)));
+        command.args(&self.words[1..]).current_dir(folder);
+        command.envs(PASSED_ON.into_iter().filter_map(|name| Some((name, std::env::var_os(name)?))));
         command.env("PESSIMIST_PATIENCE", self.patience.div_ceil(STEPS_PER_TEST).max(2).to_string());
         run_with_leash(&command, &format!("{}\n", json!(job)), patience)
     }

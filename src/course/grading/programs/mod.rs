@@ -12,6 +12,7 @@ pub use job::serve;
 
 use super::cases::Cases;
 use super::control::{Control, MAKE_ROOM, Started, Withheld, WorkingTests, is_lack_of_space};
+use super::evidence::Evidence;
 use super::examiner::{Case, Caught, own_scenarios};
 use super::gradebook::Marked;
 use super::grader::{Grader, Reference, name_of};
@@ -83,21 +84,26 @@ impl<'a> ClassGrader<'a> {
         Ok(class)
     }
 
-    /// Grades a submission.
-    pub fn mark(&self, submission: &Path) -> Marked {
+    /// Grades a submission, and returns the evidence for its failed tests too.
+    pub fn mark(&self, submission: &Path) -> (Marked, Evidence) {
         if Self::needs_cargo(self.grader, submission) {
             return self.grader.mark_crate(submission, &self.working_tests, &self.cases);
         }
         let name = name_of(submission);
         let Some((programs, language)) = self.programs.as_ref().zip(language_of(submission)) else {
             let notes = vec!["it is a Rust crate, but this assignment is not in Rust".to_owned()];
-            return Marked { name, notes, ..Marked::default() };
+            return (Marked { name, notes, ..Marked::default() }, Evidence::default());
         };
         self.mark_program(programs, language, submission)
-            .unwrap_or_else(|Withheld(why)| Marked::withheld(&name, &why))
+            .unwrap_or_else(|Withheld(why)| (Marked::withheld(&name, &why), Evidence::default()))
     }
 
-    fn mark_program(&self, programs: &Programs, language: Language, submission: &Path) -> Result<Marked, Withheld> {
+    fn mark_program(
+        &self,
+        programs: &Programs,
+        language: Language,
+        submission: &Path,
+    ) -> Result<(Marked, Evidence), Withheld> {
         let control = Control {
             grader: self.grader,
             has_own_tests: programs.folder.path.is_some(),
@@ -115,8 +121,9 @@ impl<'a> ClassGrader<'a> {
             marked.notes.clear();
             programs.start(submission, &mut marked.notes)
         })?;
+        let mut evidence = Evidence::default();
         match started {
-            Ok(Some(copy)) => self.grader.examine(&copy, &control, &mut marked)?,
+            Ok(Some(copy)) => evidence = self.grader.examine(&copy, &control, &mut marked)?,
             Ok(None) => programs.check_rules(language, &marked.notes)?,
             Err(why) => {
                 marked.notes.push(why);
@@ -129,7 +136,7 @@ impl<'a> ClassGrader<'a> {
         if !programs.has_mistakes() {
             marked.parts.retain(|part| part.name != Caught::PART);
         }
-        Ok(marked)
+        Ok((marked, evidence))
     }
 
     /// Names the version with which a program does not compile or start. Fails if it did at home, with a newer one.

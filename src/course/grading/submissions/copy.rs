@@ -42,6 +42,8 @@ pub(super) struct Place {
 pub(super) struct Content {
     pub files: BTreeMap<String, String>,
     pub notes: Vec<String>,
+    /// The listed paths of the files that are left out because they cannot be read.
+    pub unreadable: Vec<String>,
 }
 
 pub(super) fn places(listing: &Listing) -> Vec<Place> {
@@ -157,8 +159,6 @@ impl Place {
                 }
             }
         }
-        let ignored = |(path, _): &(&str, &str)| format!("{path} is no module of the crate; grading does not use it");
-        content.notes.extend(unused.iter().map(ignored));
         if let Some(path) = listing.find(&format!("{}{}", split(&self.main).0, split(CONDITIONS).1)) {
             content.add(listing, path, CONDITIONS.to_owned());
         }
@@ -205,6 +205,22 @@ impl Place {
         Ok(())
     }
 
+    /// Returns the texts in a copy that grading uses: all but the sources that a program does not import.
+    pub fn used_texts(&self, content: &Content, given: &[SourceText]) -> Vec<String> {
+        let Some(language) = self.language else { return content.files.values().cloned().collect() };
+        let is_source = |path: &str| Language::from_file(Path::new(path)) == Some(language);
+        let others = content.files.iter().filter(|(path, _)| !is_source(path)).map(|(_, text)| text.clone());
+
+        // A provided file can import a student's one, also if the student has not handed it in.
+        let mut sources: BTreeMap<String, String> = given.iter().cloned().chain(content.files.clone()).collect();
+        sources.retain(|path, _| is_source(path));
+        let main = sources.remove(language.main_file()).unwrap_or_default();
+        let imported =
+            follow_imports(language, main, sources.keys().cloned().collect(), &|path| Ok(sources[path].clone()));
+
+        imported.into_iter().flatten().map(|(_, text)| text).chain(others).collect()
+    }
+
     /// Returns whether the sources are the skeleton of an assignment, so that the student's work must be elsewhere.
     pub fn is_untouched(&self, content: &Content, skeletons: &[SourceText]) -> bool {
         let main = &content.files[self.language.map_or(LIBRARY, |language| language.main_file())];
@@ -222,7 +238,10 @@ impl Content {
     fn add(&mut self, listing: &Listing, path: &str, name: String) {
         match listing.text(path) {
             Ok(text) => drop(self.files.insert(name, text)),
-            Err(why) => self.notes.push(format!("{why}; the rest is graded without it")),
+            Err(why) => {
+                self.notes.push(format!("{why}; the rest is graded without it"));
+                self.unreadable.push(path.to_owned());
+            }
         }
     }
 }

@@ -1,7 +1,7 @@
 //! Lists the files that a student handed in, without those that systems and tools have added.
 
+use super::generated::is_generated;
 use crate::programs::files::{FilesInMemory, read_text, with_files_in_memory};
-use crate::programs::folder::SETTINGS;
 use pessimist_node::SharedSort;
 use pessimist_trace::decoded_leniently;
 use std::collections::{BTreeMap, VecDeque};
@@ -15,10 +15,11 @@ pub(super) const LARGEST_FILE: u64 = 1 << 20;
 
 /// Folders that archivers, file systems and interpreters create.
 const ADDED: [&str; 5] = ["__MACOSX", "site-packages", "__pycache__", "node_modules", "$RECYCLE.BIN"];
-/// Files that mark their folder as the output of cargo, or as an environment of Python.
-const MARKERS: [&str; 4] = ["CACHEDIR.TAG", "conda-meta", ".rustc_info.json", "pyvenv.cfg"];
 
-const ARCHIVES: [&str; 9] = [".zip", ".tar.gz", ".tar.xz", ".tar.bz2", ".tgz", ".tar", ".7z", ".rar", ".gz"];
+const ARCHIVES: [&str; 16] = [
+    ".zip", ".zipx", ".tar.gz", ".tar.xz", ".tar.bz2", ".tar.zst", ".tgz", ".txz", ".tbz2", ".tar", ".7z", ".rar",
+    ".gz", ".xz", ".bz2", ".zst",
+];
 
 /// The content of each file in an archive, or the reason why it was not read.
 pub(super) type PackedFiles<Key = String> = BTreeMap<Key, Result<Vec<u8>, String>>;
@@ -56,6 +57,10 @@ impl Listing {
                 }
             };
             for (name, path) in entries {
+                if is_generated("", &name, &|other| folder.join(other).exists()) {
+                    continue;
+                }
+
                 // Some archivers of Windows write `lab\src\lib.rs`, which other systems unpack as one name.
                 let name = format!("{within}{}", name.replace('\\', "/"));
                 if name.split('/').any(|part| part.is_empty() || is_added(part)) {
@@ -64,7 +69,7 @@ impl Listing {
                     listing.files.insert(name, path);
                 } else if name.matches('/').count() >= DEEPEST_FOLDER {
                     listing.notes.push(format!("{name}/ is not read: it is more than {DEEPEST_FOLDER} folders deep"));
-                } else if !is_generated(|name| path.join(name).exists()) {
+                } else {
                     waiting.push_back((format!("{name}/"), path));
                 }
             }
@@ -119,12 +124,6 @@ impl Listing {
 
 pub(super) fn expected_plain_file() -> String {
     format!("expected a plain file of at most {} MB", LARGEST_FILE >> 20)
-}
-
-/// Returns whether a tool has made a folder, given a test for the names in it.
-pub(super) fn is_generated(has: impl Fn(&str) -> bool) -> bool {
-    // A student can make the folder of the program itself an environment.
-    !has(SETTINGS) && MARKERS.iter().any(|marker| has(marker))
 }
 
 /// Returns the names and paths in a folder, in order.

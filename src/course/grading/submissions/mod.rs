@@ -4,9 +4,11 @@
 //! were read. If a folder has no submission or several different ones, it gets a reason instead of 0 points.
 
 mod copy;
+mod generated;
 mod listing;
 mod packed;
 mod single_files;
+mod ungraded;
 #[cfg(any(unix, windows))]
 mod zip;
 
@@ -28,6 +30,7 @@ use single_files::{is_single_source, is_source, take_attempts};
 use std::collections::BTreeMap;
 use std::io;
 use std::path::{Path, PathBuf};
+use ungraded::{describe_ungraded, ungraded_files};
 
 const MAIN_FILES: &str = "src/lib.rs, main.py, main.mjs, main.go or Main.java";
 
@@ -41,6 +44,8 @@ pub struct Submission {
     pub(super) files: BTreeMap<String, String>,
     /// Notes about files and copies that grading does not use.
     pub notes: Vec<String>,
+    /// The one of these notes that names the work which is not graded.
+    pub ungraded: Option<String>,
 }
 
 /// A folder or an archive that is not marked.
@@ -207,18 +212,19 @@ impl HandedIn {
 impl StudentFolder {
     fn read(&self, assignment: &Assignment, skeletons: &[SourceText]) -> Result<Submission, String> {
         let (place, mut content) = self.choose(assignment, skeletons)?;
+        let ungraded = ungraded_files(&self.listing, (place, &content), assignment, skeletons);
+        let ungraded = describe_ungraded(&place.main, place.is_untouched(&content, skeletons), &ungraded);
+
         place.drop_former_tests(&self.listing, assignment, &mut content);
         let mut notes = [self.listing.remarks.clone(), self.listing.notes.clone(), content.notes].concat();
-        for other in self.places.iter().filter(|other| other.main != place.main) {
-            notes.push(format!("{} is graded, and not the other copy {}", place.main, other.main));
-        }
+        notes.extend(ungraded.clone());
         if let Some(named) = place.assignment.as_ref().filter(|named| !is_name_of(assignment, named)) {
             notes.push(format!("it names the assignment {named}, and is graded as {}", assignment.name));
         }
         let deeper = Some(self.listing.folder.join(&place.root)).filter(|it| !place.root.is_empty() && it.is_dir());
         let beside = || self.listing.folder.join(format!("{}{CASE}", self.listing.prefix));
         let case_path = deeper.map_or_else(beside, |folder| folder.join(CASE));
-        Ok(Submission { name: self.name.clone(), case_path, files: content.files, notes })
+        Ok(Submission { name: self.name.clone(), case_path, files: content.files, notes, ungraded })
     }
 
     /// Returns the copy to grade, or the reason if that needs a guess.

@@ -54,6 +54,14 @@ impl Listing {
         Ok(())
     }
 
+    /// Lists the files of a zip archive that was left closed; `None` for other files, and if it cannot be read.
+    pub fn inside_zip(&self, path: &str) -> Option<Listing> {
+        zip_stem(path)?;
+        let files = [(path.to_owned(), self.files[path].clone())].into();
+        let mut inside = Listing { files, bounds: self.bounds.clone(), ..Listing::default() };
+        inside.open_zips().ok().map(|()| inside)
+    }
+
     /// Lets a file beside the archives replace the one in them, unless it is blank.
     fn prefer_loose(&mut self, name: &str, is_blank: fn(&str) -> bool) {
         let loose = self.find(name).and_then(|path| self.text(path).ok());

@@ -1,6 +1,7 @@
 //! Reads a student's zip archive into memory. Nothing is unpacked, and only the files that grading can use are decompressed.
 
-use super::listing::{LARGEST_FILE, MOST_FILES, PackedFiles, expected_plain_file, is_added, is_generated, split};
+use super::generated::is_generated;
+use super::listing::{LARGEST_FILE, MOST_FILES, PackedFiles, expected_plain_file, is_added, split};
 use super::single_files::is_used;
 use crate::programs::versions::TESTED_WITH;
 use crate::skeletons::test_list::TEST_LIST;
@@ -13,6 +14,9 @@ use std::path::Path;
 /// Maximum size of an archive, and of the decompressed files together, in bytes: our choice.
 const LARGEST_ARCHIVE: u64 = 256 << 20;
 const LARGEST_CONTENT: u64 = 16 << 20;
+
+/// Maximum number of entries with those that tools have made. Our choice: more than a large environment of conda has.
+const MOST_ENTRIES: usize = 10 * MOST_FILES;
 
 /// Maximum length of a path in bytes. Common file systems accept a name of this length, so the copy for grading can be written.
 const LONGEST_PATH: usize = 255;
@@ -30,15 +34,14 @@ pub(super) fn read(path: &Path) -> Result<PackedFiles, String> {
     }
 
     let archive = ZipArchive::from_slice(fs::read(path).map_err(unreadable)?).map_err(|_| DAMAGED)?;
-    let entries = entries(&archive)?;
+    let entries = without_generated(entries(&archive)?);
+    if entries.len() > MOST_FILES {
+        return Err(format!("has more than {MOST_FILES} files"));
+    }
 
     let mut files = PackedFiles::new();
     let mut total_bytes = 0;
     for (path, entry) in &entries {
-        let is_output = |folder: &str| is_generated(|name| entries.contains_key(&format!("{folder}/{name}")));
-        if path.split('/').any(is_added) || folders_above(path).any(is_output) {
-            continue;
-        }
         if let Some(why) = why_skipped(path, entry) {
             files.insert(path.clone(), Err(why));
             continue;
@@ -72,11 +75,31 @@ fn entries(archive: &Archive) -> Result<Entries<'_>, String> {
         if entries.insert(path, entry).is_some_and(|other| other.crc32() != checksum) {
             return Err(format!("has two versions of {written:?}"));
         }
-        if entries.len() > MOST_FILES {
-            return Err(format!("has more than {MOST_FILES} files"));
+        if entries.len() > MOST_ENTRIES {
+            return Err(format!("has more than {MOST_ENTRIES} files"));
         }
     }
     Ok(entries)
+}
+
+/// Removes the files that systems and tools have added.
+fn without_generated(mut entries: Entries<'_>) -> Entries<'_> {
+    // An archive need not have entries for its folders.
+    let folders = entries.keys().flat_map(|path| folders_above(path));
+    let all: BTreeSet<&str> = folders.chain(entries.keys().map(String::as_str)).collect();
+
+    // A folder is sorted before the paths within it.
+    let mut removed: BTreeSet<String> = BTreeSet::new();
+    for path in &all {
+        let (folder, name) = split(path);
+        let is_within_removed = removed.contains(folder.trim_end_matches('/'));
+        if is_within_removed || is_added(name) || is_generated(folder, name, &|other| all.contains(other)) {
+            removed.insert((*path).to_owned());
+        }
+    }
+
+    entries.retain(|path, _| !removed.contains(path));
+    entries
 }
 
 /// Returns a path without `./` and `//`; `None` if it can leave its folder on any system.

@@ -1,0 +1,91 @@
+//! Finds the work in a submission that grading does not use, so that the mark can name it.
+//!
+//! The rule is the same for a second copy, a file with another name, another language and an archive: a file that can contain work is
+//! ungraded, unless its text is graded or was handed out.
+
+use super::copy::{Content, Place};
+use super::listing::{Listing, archive_stem, split};
+use super::single_files::is_source;
+use crate::assignments::Assignment;
+use crate::grading::memo;
+use crate::programs::misnamed::misnamed;
+use crate::scripts::LIBRARY as SCRIPT_LIBRARY;
+use crate::similarity::SourceText;
+use pessimist_node::SharedSort;
+use pessimist_program::Language;
+use pessimist_trace::alternatives;
+use std::collections::BTreeSet;
+
+/// The extensions of scenarios, and of sources in languages that grading cannot run.
+const OTHER_EXTENSIONS: [&str; 18] = [
+    "ron", "ipynb", "pyw", "cjs", "ts", "c", "cc", "cpp", "cs", "kt", "scala", "rb", "hs", "ml", "erl", "ex",
+    "swift", "jar",
+];
+
+/// The beginnings of the names of a memo and of the conditions of a proof, in any format.
+const ANSWERS: [&str; 2] = ["memo", "invariant"];
+
+/// Maximum number of files that a note names. Our choice: two lines.
+const NAMED: usize = 8;
+
+/// Returns the paths of the files whose work is not graded, those first that most likely have the solution. `given` is the code that
+/// students were given.
+pub(super) fn ungraded_files(
+    listing: &Listing,
+    (place, content): (&Place, &Content),
+    assignment: &Assignment,
+    given: &[SourceText],
+) -> Vec<String> {
+    let used = place.used_texts(content, given);
+    let handed_out = assignment.scenarios.iter().chain(assignment.given).map(|(_, text)| *text);
+    let handed_out = handed_out.chain([assignment.tests, memo::BLANK, ""]);
+    let texts = used.iter().map(String::as_str).chain(given.iter().map(|(_, text)| text.as_str())).chain(handed_out);
+    let known: BTreeSet<&str> = texts.map(str::trim).collect();
+
+    // These have notes of their own.
+    let mut paths = unknown_work(listing, &known);
+    paths.retain(|path| !content.unreadable.contains(path) && misnamed(path).is_none());
+
+    paths.shared_sort_by_key(|path| (archive_stem(path).is_none(), !is_source(path), path.matches('/').count()));
+    paths
+}
+
+/// Returns the note for a mark; `None` if all work is graded.
+pub(super) fn describe_ungraded(main: &str, is_skeleton: bool, ungraded: &[String]) -> Option<String> {
+    let mut names = ungraded.to_vec();
+    if names.len() > NAMED {
+        let more = names.split_off(NAMED - 1).len();
+        names.push(format!("{more} more files"));
+    }
+
+    let remark = if is_skeleton { ", the unchanged skeleton," } else { "" };
+    (!names.is_empty()).then(|| format!("{main}{remark} is graded, and not {}", alternatives(&names)))
+}
+
+fn unknown_work(listing: &Listing, known: &BTreeSet<&str>) -> Vec<String> {
+    let is_known = |path: &str| match listing.inside_zip(path) {
+        Some(inside) => unknown_work(&inside, known).is_empty(),
+        None if archive_stem(path).is_some() => false,
+        None => listing.text(path).is_ok_and(|text| known.contains(text.trim()) || is_crate_program(path, &text)),
+    };
+    listing.files.keys().filter(|path| can_have_work(split(path).1) && !is_known(path)).cloned().collect()
+}
+
+fn can_have_work(name: &str) -> bool {
+    let name = name.to_ascii_lowercase();
+    let extension = name.rsplit_once('.').map_or("", |(_, extension)| extension);
+    let first_word = name.split(|letter: char| !letter.is_alphabetic()).next().unwrap_or_default();
+    let is_work = is_source(&name)
+        || archive_stem(&name).is_some()
+        || OTHER_EXTENSIONS.contains(&extension)
+        || ANSWERS.contains(&first_word);
+
+    // Our libraries differ between releases, so their names must tell.
+    let mut libraries = Language::ALL.iter().map(|language| language.library().0).chain([SCRIPT_LIBRARY.0]);
+    is_work && !libraries.any(|library| library.eq_ignore_ascii_case(&name))
+}
+
+/// Returns whether this is the `main.rs` that `new` writes, of any release.
+fn is_crate_program(path: &str, text: &str) -> bool {
+    split(path).1.eq_ignore_ascii_case("main.rs") && text.contains("lab::registry")
+}
