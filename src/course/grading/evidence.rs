@@ -12,7 +12,7 @@ use crate::lab::proofs::{CONDITIONS, PROGRAM_CONDITIONS};
 use crate::lab::{Replay, ReplayMethod};
 use crate::similarity::SourceText;
 use pessimist_program::Language;
-use pessimist_trace::shown;
+use pessimist_trace::{count_of, shown};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -123,7 +123,8 @@ fn section(book: &Gradebook, marked: &Marked, folder: &str, evidence: Option<&Ev
         };
 
         let test = taken.test;
-        let title = format!("{}, {} points lost: {} ({})", marked.name, test.points, test.name, test.scenario);
+        let points = count_of(test.points as usize, "point");
+        let title = format!("{}, {points} lost: {} ({})", marked.name, test.name, test.scenario);
         text += &format!("\n# {}\n# {}\n{command}\n", shown(&title), shown(failure));
     }
     text

@@ -72,8 +72,9 @@ impl Lab {
     fn announce_script(&self, file: &str, driven: &Driven<'_>, seed: u64) {
         let Ok(scenario) = Scenario::parse(file, &self.as_scenario(file, driven, seed), None) else { return };
         let finding = match (&driven.outcome, &driven.judged) {
-            (Outcome::Passed | Outcome::Stopped, Some(judged)) => self.in_short(&scenario, judged),
-            _ => self.own_words(file, driven),
+            (Outcome::Failed { .. }, _) => self.own_words(file, driven),
+            (_, Some(judged)) => self.in_short(&scenario, judged),
+            (_, None) => Finding::default(),
         };
         let run = driven.judged.as_ref().and_then(|judged| judged.as_ref().ok());
         self.announce_failure(file, &scenario, run, &finding.headline);

@@ -131,14 +131,14 @@ fn submissions_are_found_however_they_were_packed() {
     symlink("..", course.0.join("class/side/src/loop")).unwrap();
     insta::assert_snapshot!(course.marks(&[]), @r"
     backslash||100|
-    backup||100|src/lib.rs is graded, and not the other copy old/src/lib.rs
+    backup||100|src/lib.rs is graded, and not old/src/lib.rs
     deep||100|
     flat||100|
     mac||100|
-    same||100|lab (1)/src/lib.rs is graded, and not the other copy lab/src/lib.rs
-    side||100|src/lib copy.rs is no module of the crate; grading does not use it: MEMO.md cannot be read: No such file or directory (os error 2); the rest is graded without it
+    same||100|
+    side||100|MEMO.md cannot be read: No such file or directory (os error 2); the rest is graded without it: src/lib.rs is graded, and not src/lib copy.rs
     windows||100|
-    work||100|new/src/lib.rs is graded, and not the other copy lab/src/lib.rs
+    work||100|
     ");
     assert_eq!(course.read("work/gossip/windows/src/client.rs"), "// Müller\n");
     assert_eq!(course.count("tmp"), 0);

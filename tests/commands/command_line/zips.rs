@@ -43,7 +43,7 @@ fn zips_are_graded_as_people_make_them() {
     insta::assert_snapshot!(course.marks(&[GOSSIP, ["--memos", "memos"]].concat()), @r"
     Bo_12_assignsubmission_file||100|
     alderann_101_canvas||107|
-    backup||100|backup.zip/lab/src/lib.rs is graded, and not the other copy backup.zip/lab/old/src/lib.rs
+    backup||100|backup.zip/lab/src/lib.rs is graded, and not backup.zip/lab/old/src/lib.rs
     finder||100|
     flat||100|
     repaired||100|
@@ -58,6 +58,64 @@ fn zips_are_graded_as_people_make_them() {
         assert_has(&printed(0, &mut regrade), &["1 submission graded, and the earlier marks of 6 others kept"]);
         assert_eq!(course.read("marks/marks.csv"), table);
     }
+}
+
+#[test]
+fn a_mark_names_the_work_that_is_not_graded() {
+    needs_python!();
+    let course = Course::new("ungraded", &["backup", "formats", "languages", "many", "tidy"]);
+    let gossip = pessimist::course::assignments::find("gossip").unwrap();
+    course.hand_in("draft", "wrong");
+    zip(&course, "draft/lab.zip", "DEFLATED", &["lab/src/lib.rs", "right"]);
+    zip(&course, "draft/same.zip", "DEFLATED", &["lab/src/lib.rs", "wrong"]);
+    zip(&course, "renamed.zip", "DEFLATED", &["src/lib.rs", gossip.skeleton, "src/lib (1).rs", "right"]);
+    course.hand_in("backup/lab - Copy", "wrong");
+    for file in ["formats/a.7z", "formats/b.tar.zst", "formats/MEMO.pdf", "formats/mine.ron", "formats/photo.png"] {
+        course.write(&format!("class/{file}"), "other");
+    }
+    course.write("class/languages/main.py", "other");
+    course.write("class/languages/gossip.cpp", "other");
+    (0..9).for_each(|number| course.write(&format!("class/many/{number}.rs"), "other"));
+    course.write("class/tidy/src/main.rs", include_str!("../../../assignments/main.rs"));
+    course.write("class/tidy/tests/public.rs", gossip.tests);
+    course.write("class/tidy/old/first.ron", gossip.scenarios[0].1);
+
+    insta::assert_snapshot!(course.marks(&GOSSIP), @r"
+    backup||100|src/lib.rs is graded, and not lab - Copy/src/lib.rs
+    draft||0|src/lib.rs is graded, and not lab.zip
+    formats||100|src/lib.rs is graded, and not a.7z, b.tar.zst, MEMO.pdf or mine.ron
+    languages||100|src/lib.rs is graded, and not main.py or gossip.cpp
+    many||100|src/lib.rs is graded, and not 0.rs, 1.rs, 2.rs, 3.rs, 4.rs, 5.rs, 6.rs or 2 more files
+    renamed||100|renamed.zip/src/lib.rs, the unchanged skeleton, is graded, and not renamed.zip/src/lib (1).rs
+    tidy||100|
+    ");
+    assert_has(&course.grade(Some(0), &GOSSIP).1, &["note: draft: src/lib.rs is graded, and not lab.zip"]);
+}
+
+#[test]
+fn an_environment_of_python_is_no_work_and_hides_none() {
+    needs_python!();
+    let course = Course::new("environments", &[]);
+    let conda = ["conda-meta/history", "lib/python3.11/unittest/main.py", "bin/tool.py", "go/cmd/main.go"];
+    let venv = ["pyvenv.cfg", "CACHEDIR.TAG", "bin/activate_this.py", "lib/python3.11/site-packages/pip/main.py"];
+    let layouts = [
+        ("conda-beside", "env/", &conda[..], "lab/"),
+        ("conda-above", "", &conda, "lab/"),
+        ("conda-around", "lab/", &conda[..3], "lab/"),
+        ("venv-beside", "lab/env/", &venv, "lab/"),
+        ("venv-above", "course/", &venv, "course/week/lab/"),
+        ("venv-around", "lab/", &venv, "lab/"),
+    ];
+    for (name, environment, files, work) in layouts {
+        let mut files: Vec<_> = files.iter().map(|file| (format!("{environment}{file}"), "other")).collect();
+        files.extend([(format!("{work}src/lib.rs"), "right"), (format!("{work}Cargo.toml"), "")]);
+        files.iter().for_each(|(path, text)| course.write(&format!("class/{name}/{path}"), text));
+        let words: Vec<&str> = files.iter().flat_map(|(path, text)| [path.as_str(), text]).collect();
+        zip(&course, &format!("{name}-packed.zip"), "DEFLATED", &words);
+    }
+
+    let marks = course.marks(&GOSSIP);
+    assert_eq!(marks.lines().filter(|line| line.ends_with("||100|")).count(), 2 * layouts.len(), "{marks}");
 }
 
 #[test]

@@ -234,7 +234,10 @@ fn a_program_is_found_however_it_was_packed() {
     std::os::unix::fs::symlink("nowhere", folder.0.join("class/ann/lab/lab/plot.py")).unwrap();
     let ann = grade(&folder, &[])("ann");
     assert_eq!(ann["points"], 18, "{ann}");
-    assert_has(&ann["notes"].to_string(), &["lab/lab/plot.py cannot be read", "not the other copy skeleton/main.py"]);
+    assert_has(
+        &ann["notes"].to_string(),
+        &["lab/lab/plot.py cannot be read", "is graded, and not lab/lab/tools/main.py"],
+    );
 }
 
 #[test]

@@ -23,6 +23,8 @@ mod mutants;
 mod ours;
 mod regressions;
 mod released;
+#[cfg(unix)]
+mod replays;
 mod scripts;
 mod source;
 mod student;
