@@ -49,7 +49,7 @@ fn each_command_shows_its_failure_and_only_the_teacher_has_the_seeds() {
     let folder = class("replays", tests, &["Zoë O'Neil"]);
     folder.write("own/hidden/hunt.ron", &folder.read("own/hidden/lossy.ron").replace("seed: 1", "hunt: (down: 1)"));
     folder.write("own/hidden/it.ron", &folder.read("own/scenarios/first.ron"));
-    folder.write("own/hidden/it.py", "def check(run):\n    run.wait('1s')\n    assert False, 'it is too slow'\n");
+    folder.write("own/hidden/it.py", "def check(run):\n    run.wait('10ms')\n    assert False, 'it is too slow'\n");
     let pack = ["-m", "zipfile", "-c", "class/Zoë O'Neil.zip", "class/Zoë O'Neil"];
     printed(0, Command::new(python::interpreter().unwrap()).args(pack).current_dir(&folder.0));
     fs::remove_dir_all(folder.0.join("class/Zoë O'Neil")).unwrap();
