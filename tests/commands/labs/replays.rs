@@ -66,10 +66,11 @@ fn each_command_shows_its_failure_and_only_the_teacher_has_the_seeds() {
     }
     assert_has(&replays[3][2], &["the test fails: it is too slow"]);
 
+    // The seed of a hunt's find is no secret, and has at most six digits. The hunt has drawn it, as it has the faults.
     let text = folder.read("marks/replays.txt");
-    let seeds = Regex::new(r"--seed (\d{6,})").unwrap();
+    let seeds = Regex::new(r"--seed (\d{7,})").unwrap();
     let seeds: Vec<&str> = seeds.captures_iter(&text).map(|found| found.extract::<1>().1[0]).collect();
-    assert!(seeds.len() >= 3, "{text}");
+    assert_eq!(seeds.len(), 3, "{text}");
     let shared = ["feedback/Zoë O'Neil.md", "gradescope/Zoë O'Neil/results.json", "marks.json", "marks.csv"];
     for file in shared {
         let shared = folder.read(&format!("marks/{file}"));
