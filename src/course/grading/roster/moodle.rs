@@ -27,7 +27,7 @@ pub(crate) struct MoodleRow {
     pub grade: String,
     /// The end of an extension, as Moodle has written it.
     pub extension: Option<String>,
-    /// `None` if the worksheet lacks a column that the import needs. Parts up to version 0.6.0 have none.
+    /// `None` if the worksheet lacks a column that the import needs. Parts up to version 0.5.0 have none.
     #[serde(default)]
     pub import: Option<ImportCells>,
 }
