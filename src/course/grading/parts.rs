@@ -68,7 +68,7 @@ struct PartFile {
     /// Parts up to version 0.3.0 have none.
     #[serde(default)]
     bases: Bases,
-    /// Parts up to version 0.6.0 have none.
+    /// Parts up to version 0.5.0 have none.
     #[serde(default)]
     evidence: ClassEvidence,
 }

@@ -21,7 +21,7 @@ pub struct Record {
     pub files: BTreeMap<String, String>,
     /// The marks before the adjustments, in the form of `marks.json`; null in a new folder.
     pub marks: Value,
-    /// Records up to version 0.6.0 have none.
+    /// Records up to version 0.5.0 have none.
     #[serde(default)]
     pub evidence: ClassEvidence,
 }

@@ -24,7 +24,7 @@ fn a_seed_in_which_a_fault_waits_in_vain_costs_nothing() {
     let folder = lab("waits", SLOW_ELECTIONS, "30 seeds", fields);
     folder.expect(0, &["test"]);
     let swept = folder.expect(0, &["sweep", "scenarios/one.ron", "--seeds", "0..30", "--program", "."]);
-    assert_has(&swept, &["Isolate(Leader) has waited for a leader from 0.400 s"]);
+    assert_has(&swept, &["0 not, 13 with nothing to judge", "has waited for a leader from 0.400 s"]);
 
     // If no seed has the plot, the test has shown nothing.
     folder.change("main.py", "[True, False]", "[False]");
@@ -54,7 +54,7 @@ fn a_deadline_that_a_late_fault_moves_beyond_the_end_is_not_judged() {
     folder.expect(0, &["test"]);
 
     folder.change("main.py", "'800ms'", "'820ms'");
-    assert_has(&folder.expect(1, &["test"]), &["took 82"]);
+    assert_has(&folder.expect(1, &["test"]), &["within 810 ms after \"one\": not in the remaining"]);
 }
 
 #[test]
@@ -94,7 +94,10 @@ fn a_check_finds_a_failure_beyond_the_seeds_of_a_grading() {
     folder.expect(0, &["assignment", "new", "own"]);
     folder.write("own/python/mistakes.txt", "");
     folder.write("own/python/samples.txt", "");
-    folder.write("own/tests.txt", "100 scenarios/coin.ron 8 seeds an answer comes");
+    folder.write(
+        "own/tests.txt",
+        "50 scenarios/coin.ron 8 seeds an answer comes\n50 scenarios/first.ron once it is right",
+    );
 
     // The first seed that loses a message is 9. A check always tries at least half as many seeds again, so up to 11.
     let scenario = |expect: &str| {
@@ -107,7 +110,7 @@ fn a_check_finds_a_failure_beyond_the_seeds_of_a_grading() {
     let printed = folder.expect(1, &["assignment", "check", "own"]);
     assert_has(
         &printed,
-        &["the solution passes 1 test", "with other seeds, the solution loses points", "coin.ron, seed 9:"],
+        &["the solution passes 2 tests", "with other seeds, the solution loses points", "coin.ron, seed 9:"],
     );
 
     folder.write("own/scenarios/coin.ron", &scenario("Sometimes(AtLeast(Returned, 1))"));
