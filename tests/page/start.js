@@ -22,7 +22,9 @@ async function checkLinks() {
   await Promise.all(links.map(async link => expectTrue(`a page at ${link.href}`, (await fetch(link.href)).ok)));
   const words = new DOMParser().parseFromString(await (await fetch('book/words.html')).text(), 'text/html');
   const anchors = (/** @type {string[]} */ names) => names.join(' ');
-  expectEqual('the words', anchors(all('#words dl div').map(line => line.dataset.anchor)), anchors([...words.querySelectorAll('main h2')].map(heading => heading.id)));
+  // The last section is a table of synonyms, and defines no word.
+  const defined = [...words.querySelectorAll('main h2:not(#other-names)')].map(heading => heading.id);
+  expectEqual('the words', anchors(all('#words dl div').map(line => line.dataset.anchor)), anchors(defined));
 }
 
 async function checkStart() {

@@ -57,10 +57,10 @@ async function checkCourse() {
   expectEqual('the first heading', inside('#scenario optgroup').label, 'Core: Start');
   expectEqual('the heading of PBFT', inside('#scenario [value="raft/pbft"]').parentElement.label, 'Further: Consensus');
 
-  select('#scenario', 'order/lamport.vector');
-  await until('the lesson that is a variant', () => film()?.variant === 'vector' && inside('#scenario').value === 'order/lamport.vector');
+  select('#scenario', 'order/lamport');
+  await until('the lesson', () => film()?.name === 'order/lamport' && inside('#scenario').value === 'order/lamport');
   select('#variant', 'deaf');
-  await until('another variant', () => film()?.variant === 'deaf' && inside('#scenario').value === 'order/lamport');
+  await until('its variant', () => film()?.variant === 'deaf' && inside('#scenario').value === 'order/lamport');
 }
 
 async function checkHistory() {
