@@ -50,4 +50,9 @@ fn an_election_after_the_last_write_fails_no_test() {
     let lab = Lab::new(raft_b::solution::registry(), &folder.0);
     let seed = 145_515_020_278;
     lab.sweep("hidden/nemesis.ron", seed..seed + 1).unwrap_or_else(|finding| panic!("{finding}"));
+
+    // Without that command the seed fails, so it still has the late election.
+    let further = r#"(on: Returned("last"), after: "1s", by: "c1", op: Put("z", 2)),"#;
+    folder.change("hidden/nemesis.ron", further, "");
+    assert!(lab.sweep("hidden/nemesis.ron", seed..seed + 1).is_err());
 }
