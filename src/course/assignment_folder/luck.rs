@@ -8,8 +8,9 @@ use std::time::{Duration, Instant};
 /// of seeds or events cannot achieve: a step of one program takes a hundred times as long as that of another.
 const TIME_OF_TEST: Duration = Duration::from_secs(1);
 
-/// Maximum number of seeds of a test, as a multiple of those that a grading uses. Our choice.
-const MOST_GRADINGS: u64 = 20;
+/// Maximum number of seeds of a test, as a multiple of those that a grading uses. Our choice: luck that costs points in 2 % of
+/// the gradings is then found with a probability of 98 %.
+const MOST_GRADINGS: u64 = 200;
 
 /// Runs a test in a certain way, from a first seed on.
 type Take<'a> = dyn Fn(How, u64) -> Result<Option<String>, Failed> + 'a;

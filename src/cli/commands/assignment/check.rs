@@ -29,7 +29,8 @@ catches it, and check without --mutants, which tries the planted mistakes.";
 const BAD_LUCK: &str = "\
 Each grading has other seeds, so a student with this program can lose these points by chance. \
 If the program is correct, demand only what your handout promises: give a deadline more time, \
-or write a guard against empty runs as Sometimes(..).";
+or write a guard against empty runs as Sometimes(..). A guard lets single seeds get stuck, \
+so keep an Eventually with a deadline beside it.";
 
 #[derive(Args, Debug)]
 pub struct Check {
