@@ -48,7 +48,10 @@ fn a_late_first_election_fails_no_test() {
 fn an_election_after_the_last_write_fails_no_test() {
     let folder = with_scenarios(assignment("raft-b"), "late-election");
     let lab = Lab::new(raft_b::solution::registry(), &folder.0);
+
+    // Such seeds are very rare. This one needs the first crash to find no leader and to be skipped, as a repeating fault is.
     let seed = 145_515_020_278;
+    folder.change("hidden/nemesis.ron", r#"at: "1590ms""#, r#"every: "1590ms", times: 1"#);
     lab.sweep("hidden/nemesis.ron", seed..seed + 1).unwrap_or_else(|finding| panic!("{finding}"));
 
     // Without that command the seed fails, so it still has the late election.

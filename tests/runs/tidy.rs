@@ -134,6 +134,7 @@ const READERS: &[(&str, &str)] = &[
     ("course/programs/", "fills in templates, and reads the files of students"),
     ("course/grading/roster/teams.rs", "reads the names that platforms give to folders"),
     ("course/grading/clean_build.rs", "reads the output of cargo"),
+    ("course/grading/submissions/ungraded.rs", "reads the files of students"),
     ("tui/search/query.rs", "reads a search that the user typed"),
     ("tui/code/", "reads the source of protocols"),
     ("tui/panes/mod.rs", "finds an entry in the scenario's source"),
