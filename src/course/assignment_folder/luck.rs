@@ -1,5 +1,7 @@
 //! Measures whether a correct program needs luck: each grading has other seeds, so a seed that it fails costs some student points.
 
+#![allow(clippy::disallowed_types, reason = "the clock limits the number of runs, and changes none of them")]
+
 use super::check::Failed;
 use crate::assignments::{How, Test};
 use std::time::{Duration, Instant};
