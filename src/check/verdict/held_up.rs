@@ -7,8 +7,9 @@ use crate::run_details;
 use pessimist_node::{SimSpan, SimTime};
 
 impl Judge {
-    /// Replaces the finding for a claim that needs a fault which was still waiting at the end of the run. A claim needs it if it names
-    /// the fault or an entry that follows it. A least count needs every fault, because its author has counted with all of them.
+    /// Replaces the finding for a claim that needs a fault which was still waiting at the end of the run. A claim needs the fault if it
+    /// names the fault, or an entry that the fault triggers. An `AtLeast` always needs it, because the scenario's author chose that
+    /// number for a run in which all faults happen.
     pub(super) fn unless_held_up(&self, claim: &Claim, finding: Finding) -> Finding {
         let held_up = &run_details(self).held_up;
         if !held_up.is_still_waiting || finding.ruling != Ruling::Broken {
@@ -29,7 +30,8 @@ impl Judge {
         }
     }
 
-    /// Returns whether a moment came so late, because a fault had to wait, that the run ends before the deadline that counts from it.
+    /// Returns whether the run ends before a deadline because a fault had to wait. The deadline counts from the moment `since`, which
+    /// the wait has postponed to the time `from`.
     pub(super) fn ends_before_deadline(&self, since: &Since, from: SimTime, within: SimSpan, end: SimTime) -> bool {
         run_details(self).held_up.contains(since.label()) && !self.is_quiet && end.since(from) < within
     }

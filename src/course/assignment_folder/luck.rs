@@ -6,8 +6,8 @@ use super::check::Failed;
 use crate::assignments::{How, Test};
 use std::time::{Duration, Instant};
 
-/// The time after which a test gets no further seeds. Our choice. A quick test thus gets many more seeds than a slow one, which a number
-/// of seeds or events cannot achieve: a step of one program takes a hundred times as long as that of another.
+/// The time after which a test gets no further seeds. Our choice. It is a time, so that a quick test gets many more seeds than a slow
+/// one. A limit of events would not do that, because the cost of an event differs widely between programs.
 const TIME_OF_TEST: Duration = Duration::from_secs(1);
 
 /// Maximum number of seeds of a test, as a multiple of those that a grading uses. Our choice: luck that costs points in 2 % of
