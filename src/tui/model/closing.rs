@@ -1,7 +1,7 @@
 //! The closing picture. A long run usually ends with heartbeats, so after its story one more Enter shows the events that make its point.
 
 use super::Model;
-use super::layout::is_picture;
+use super::layout::{LEAST, is_picture};
 use crate::pane::Tone;
 use crate::text::{Line, paragraph};
 use pessimist_node::EventId;
@@ -114,8 +114,9 @@ pub fn closing_scene(model: &Model) -> Option<ClosingScene> {
     })
 }
 
+/// Returns the width of the picture. Keys also work on a screen that is too small to show it.
 fn columns(model: &Model) -> usize {
-    usize::from(model.size.0).saturating_sub(2).max(1)
+    usize::from(model.size.0.max(LEAST.0)) - 2
 }
 
 fn failure_lines(model: &Model, subject: &Subject) -> Vec<Line> {

@@ -48,6 +48,16 @@ fn a_long_failure_ends_on_its_reason() {
 }
 
 #[test]
+fn a_picture_that_is_opened_on_a_narrow_screen_appears_when_that_is_enlarged() {
+    for width in 1..20 {
+        let mut model = at_end("replication/async-failover", (width, 20));
+        keys(&mut model, "\n");
+        let closing = frame(&sized(model, (80, 20)));
+        assert!(closing.contains("steps that explain the failure"), "{width} columns:\n{closing}");
+    }
+}
+
+#[test]
 fn a_reason_has_all_copies_of_its_broadcasts() {
     let mut model = at_end("replication/forgotten-copy", (120, 36));
     keys(&mut model, "\n");
