@@ -1,6 +1,6 @@
 //! Checks that the solution passes the shrunk runs that students see for their bugs, and that these runs have no spare fault.
 
-use crate::spare_faults::spare_fault;
+use crate::spare_faults::{Cuts, spare_fault};
 use crate::{HIDDEN_SEEDS, assignment, modules, with_scenarios};
 use pessimist::check::Claim;
 use pessimist::course::assignments::{How, Test};
@@ -54,7 +54,8 @@ fn needless(bug: &Registry, solution: &Registry, small: &Shrunk) -> Option<Strin
     let [wrong, correct] = [bug, solution].map(|registry| registry.prepare(&scenario).unwrap());
     // Without a correct protocol, shrinking cannot know whether a missing event needs a fault.
     let is_broken = |expected: &Expectation| matches!(expected.claim, Claim::Violated(_));
-    spare_fault(&scenario, wrong.as_ref(), Some(correct.as_ref())).filter(|_| scenario.expect.iter().all(is_broken))
+    spare_fault(&scenario, wrong.as_ref(), Some(correct.as_ref()), Cuts::Together)
+        .filter(|_| scenario.expect.iter().all(is_broken))
 }
 
 /// Returns the shrunk run that a student with this bug sees, if the test fails.
@@ -125,4 +126,19 @@ fn a_shrunk_run_leaves_no_work_that_the_solution_cannot_finish() {
     mistakes.retain(|(mistake, _)| mistake.contains("charges a card before"));
     assert_eq!(mistakes.len(), 1);
     passes_the_first_of_each("event-log", modules::event_log::solution::registry, mistakes);
+}
+
+/// Here the search for other seeds uses up a test's effort, before a single one of hundreds of steps has gone.
+#[test]
+#[ignore = "slow"]
+fn a_long_schedule_is_shortened_after_the_search_has_stopped() {
+    let mistakes = modules::two_phase_commit::mutants::registries();
+    let (_, bug) = mistakes.iter().find(|(mistake, _)| mistake.contains("votes before its promise")).unwrap();
+    let assignment = assignment("two-phase-commit");
+    let folder = with_scenarios(assignment, "long-schedule");
+    let test = assignment.exam.iter().find(|test| test.scenario == "hidden/slow-disk.ron").unwrap();
+
+    let small = small_run(&folder.0, bug, test).unwrap();
+    assert!((1..=60).contains(&small.steps.len()), "{} steps in {}", small.steps.len(), small.text);
+    assert_eq!(needless(bug, &modules::two_phase_commit::solution::registry(), &small), None, "{}", small.text);
 }

@@ -214,14 +214,8 @@ pub fn shrink_checked(
     });
     if tries.is_over() && !reason.starts_processes {
         // Other seeds may have used up all work before a single operation has gone.
-        if let Smallest::Timed(timed) = &mut result
-            && timed.events() > LONG
-            && timed.has_streams()
-        {
-            let work = WORK_AFTER_STOP.min(tries.work()) / tries.weight;
-            Tries::new(&mut |_| true)
-                .within(work, &mut |tries| timed.reduce_lists(&[&["workload"], &["faults"]], tries));
-        }
+        let work = WORK_AFTER_STOP.min(tries.work()) / tries.weight;
+        Tries::new(&mut |_| true).within(work, &mut |tries| result.shorten_if_long(tries));
 
         // A student's test stops the search early, and its story must not blame a fault that plays no part either.
         let work = WORK_AFTER_STOP.min(2 * tries.work()) / tries.weight;
@@ -303,6 +297,17 @@ enum Smallest<'a> {
 }
 
 impl Smallest<'_> {
+    /// Leaves out operations and faults of a scenario that still has its streams, or steps of a schedule, if the result is long.
+    fn shorten_if_long(&mut self, tries: &mut Tries<'_>) {
+        match self {
+            Smallest::Timed(timed) if timed.events() > LONG && timed.has_streams() => {
+                timed.reduce_lists(&[&["workload"], &["faults"]], tries)
+            }
+            Smallest::Script(case) if case.extent().0 as usize > LONG => case.shrink(tries),
+            _ => {}
+        }
+    }
+
     /// Leaves out each fault that the failure does not need. Returns whether there was any.
     fn remove_spare_faults(&mut self, tries: &mut Tries<'_>) -> bool {
         match self {

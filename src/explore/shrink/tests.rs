@@ -1,5 +1,6 @@
-use super::failure::Sought;
+use super::failure::{Sought, recorded};
 use super::reason::Reason;
+use super::timed::Timed;
 use super::{Goal, Keep, Shrunk, Stand, Tries, shrink_keeping};
 use pessimist_check::Property;
 use pessimist_scenario::Scenario;
@@ -133,4 +134,36 @@ fn one_reading_of_a_clock_does_not_keep_a_spare_crash() {
 fn a_failure_that_compares_two_readings_keeps_its_times() {
     let shrunk = shrunk_stale_read(2, r#""bob": (offset: "1s")"#);
     assert!(shrunk.steps.is_empty() && shrunk.text.contains("offset"), "{}", shrunk.text);
+}
+
+/// Shrinking writes a partition as one cut for each link. If the failure depends on clocks, no part of it can go alone.
+#[test]
+fn a_spare_partition_goes_with_all_its_cuts() {
+    let with_faults = |faults: &str| {
+        let text = format!(
+            r#"Scenario(title: "T", protocol: Leaderless(n: 3, w: 2, r: 2), network: (delay: "2ms"),
+            cluster: {{"replica": ["r1", "r2", "r3"], "client": ["ann", "bob"]}}, clocks: {{"bob": (offset: "1s")}},
+            workload: [(at: "10ms", by: "bob", op: Put("x", 1)), (at: "200ms", by: "ann", op: Put("x", 2)),
+                (at: "400ms", by: "bob", op: Get("x"))],
+            faults: [{faults}], expect: [Holds(Linearizable)], until: "1s", seed: 1)"#
+        );
+        Scenario::parse("T", &text, None).unwrap()
+    };
+    let cut = |links: &str| format!(r#"(at: "100ms", lasting: "50ms", do: Cut({links})),"#);
+    let original = with_faults(&cut(r#"Around("r3")"#));
+    let links = ["r1", "r2", "ann", "bob"].map(|other| cut(&format!(r#"Between("r3", "{other}")"#)));
+
+    let (registry, keep) = (pessimist_registry::standard(), Keep::default());
+    let judged = registry.prepare(&original).unwrap().judge(1).unwrap();
+    let sought = Sought::from_goal(Goal::Broken(Property::Linearizable), &original, &judged.judge, judged.end);
+    let reason = Reason::new(&registry, &original, sought, Vec::new(), &keep);
+    let is_allowed = |cuts: &[String]| {
+        let run = recorded(&*registry.prepare(&with_faults(&cuts.concat())).unwrap(), 1).unwrap();
+        reason.model.as_ref().unwrap().allows(&run, false)
+    };
+    assert!(is_allowed(&links) && !is_allowed(&links[1..]));
+
+    let mut timed = Timed::new(&reason, &with_faults(&links.concat()).tree, judged.events as usize).unwrap();
+    timed.remove_spare_faults(&mut Tries::new(&mut |_| true));
+    assert!(!timed.written().contains("Cut"), "{}", timed.written());
 }

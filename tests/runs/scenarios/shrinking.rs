@@ -1,6 +1,6 @@
 //! Checks that the failures of planted bugs, each thousands of events long, shrink to a short story of that bug.
 
-use super::spare_faults::spare_fault;
+use super::spare_faults::{Cuts, spare_fault};
 use super::{MUTANTS, all, missed, read, text_of};
 use pessimist::check::{Claim, Property};
 use pessimist::explore::shrink::{Goal, Keep, Shrunk, shrink_checked};
@@ -58,7 +58,7 @@ fn shrink(
         None => "cannot take a step",
     };
     let [wrong, right] = [&small, &correct].map(|scenario| Registry::standard().prepare(scenario).unwrap());
-    let spare = spare_fault(&small, wrong.as_ref(), Some(right.as_ref()));
+    let spare = spare_fault(&small, wrong.as_ref(), Some(right.as_ref()), Cuts::Each);
     assert_eq!(spare, None, "{name} {variant} has a spare fault:\n{}", shrunk.text);
     let last = shrunk.steps.last();
     assert!(last.is_none_or(|step| step.contains("BROKEN")), "steps follow the verdict:\n{}", shrunk.text);
@@ -71,6 +71,24 @@ fn shrink(
         steps.len()
     );
     (variant, to.events, line)
+}
+
+/// Bob's clock causes this stale read, and the cuts play no part.
+#[test]
+fn a_spare_partition_is_noticed() {
+    let text = r#"Scenario(title: "T", protocol: Leaderless(n: 3, w: 2, r: 2), network: (delay: "2ms"),
+        cluster: {"replica": ["r1", "r2", "r3"], "client": ["ann", "bob"]}, clocks: {"bob": (offset: "1s")},
+        workload: [(at: "10ms", by: "bob", op: Put("x", 1)), (at: "200ms", by: "ann", op: Put("x", 2)),
+            (at: "400ms", by: "bob", op: Get("x"))],
+        faults: [(at: "100ms", lasting: "50ms", do: Cut(Between("r3", "r1"))),
+            (at: "100ms", lasting: "50ms", do: Cut(Between("r3", "r2")))],
+        expect: [Violated(Linearizable)], until: "1s", seed: 1)"#;
+    let scenario = Scenario::parse("T", text, None).unwrap();
+    let runner = Registry::standard().prepare(&scenario).unwrap();
+
+    for cuts in [Cuts::Each, Cuts::Together] {
+        assert!(spare_fault(&scenario, runner.as_ref(), None, cuts).is_some_and(|fault| fault.contains("Cut")));
+    }
 }
 
 #[test]

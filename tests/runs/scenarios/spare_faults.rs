@@ -1,7 +1,7 @@
 //! Looks for a fault that a shrunk run does not need. Uses only runs, and none of the code that shrinks.
 
-use pessimist::kernel::{Act, Action, Plan, Script};
-use pessimist::node::SimSpan;
+use pessimist::kernel::{Act, Action, LinkAction, Plan, Rule, Script, Trigger};
+use pessimist::node::{SimSpan, SimTime};
 use pessimist::scenario::{CheckedRun, Failure, Runner, Scenario};
 
 type Runs = Vec<Result<CheckedRun, Failure>>;
@@ -9,9 +9,18 @@ type Runs = Vec<Result<CheckedRun, Failure>>;
 /// The time for which a run goes on, to see whether the protocol repairs the failure.
 const MORE_TIME: SimSpan = SimSpan::millis(10_000);
 
+/// What counts as one fault among the cuts that begin at the same time.
+#[derive(Clone, Copy, PartialEq)]
+#[allow(dead_code, reason = "two test programs have this file, and one of them needs only `Together`")]
+pub enum Cuts {
+    Each,
+    /// If shrinking knows no correct protocol, it keeps all links of a partition: a correct protocol need not survive a part of one.
+    Together,
+}
+
 /// Describes a fault without which the run still has the failure that `small` expects. `correct` runs the same scenario with a protocol that
 /// must not have the failure then, because otherwise it would be another one.
-pub fn spare_fault(small: &Scenario, wrong: &dyn Runner, correct: Option<&dyn Runner>) -> Option<String> {
+pub fn spare_fault(small: &Scenario, wrong: &dyn Runner, correct: Option<&dyn Runner>, cuts: Cuts) -> Option<String> {
     let seed = small.plan.seed;
     let fails = |run: Result<CheckedRun, Failure>| {
         run.ok().map(|run| small.expect.iter().all(|expected| run.judge.verdict(&expected.claim, run.end).holds))
@@ -37,11 +46,23 @@ pub fn spare_fault(small: &Scenario, wrong: &dyn Runner, correct: Option<&dyn Ru
     let index =
         (0..small.plan.rules.len()).filter(|index| is_fault(&small.plan.rules[*index].action)).find(|index| {
             let mut plan = small.plan.clone();
-            plan.rules[*index].action = Action::Mark;
+            let start = start_of_cut(&plan.rules[*index]).filter(|_| cuts == Cuts::Together);
+            for (other, rule) in plan.rules.iter_mut().enumerate() {
+                if other == *index || start.is_some() && start_of_cut(rule) == start {
+                    rule.action = Action::Mark;
+                }
+            }
             let plans = [Plan { until: plan.until + MORE_TIME, ..plan.clone() }, plan];
             is_spare(&|runner| plans.iter().map(|plan| runner.replanned(plan.clone()).judge(seed)).collect())
         })?;
     Some(format!("{:?}", small.plan.rules[index].action))
+}
+
+fn start_of_cut(rule: &Rule) -> Option<SimTime> {
+    match (&rule.trigger, &rule.action) {
+        (Trigger::At(start), Action::Link(LinkAction::Cut, _)) => Some(*start),
+        _ => None,
+    }
 }
 
 /// Returns a script without the fault of one step; `None` if the step has no fault.

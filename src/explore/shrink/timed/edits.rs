@@ -6,8 +6,8 @@ use super::super::reduce::index_pairs;
 use super::super::tree::{self, Path};
 use super::targets::Targets;
 use super::{Timed, times};
-use pessimist_kernel::{Action, Choice, Rule, Schedule, Trigger};
-use pessimist_node::{Key, SimSpan, SortedSet};
+use pessimist_kernel::{Action, Choice, LinkAction, Rule, Schedule, Trigger};
+use pessimist_node::{Key, SimSpan, SimTime, SortedMap, SortedSet};
 use pessimist_scenario::Scenario;
 use pessimist_scenario::syntax::Node;
 use std::ops::Range;
@@ -153,7 +153,7 @@ impl Timed<'_> {
         spans.iter().rev().skip(1).take(MAX_KEPT_DELAYS).map(hasten).collect()
     }
 
-    /// Returns edits that each leave out one fault: an entry of `faults`, a trouble of the network, or a crash in a schedule.
+    /// Returns edits that each leave out one fault: a partition, an entry of `faults`, a trouble of the network, or a crash in a schedule.
     pub(super) fn fewer_faults(&self) -> Vec<Edit> {
         let scenario = self.scenario();
         let is_fault = |path: &Path| match &path[..] {
@@ -163,7 +163,8 @@ impl Timed<'_> {
         };
         let mut parts = tree::parts(&scenario.tree);
         parts.retain(|path| is_fault(path) && self.reason.can_go(scenario, path));
-        let mut edits: Vec<Edit> = parts.iter().map(|path| Edit::Without(vec![path.clone()])).collect();
+        let mut edits = without_partitions(scenario, &parts);
+        edits.extend(parts.iter().map(|path| Edit::Without(vec![path.clone()])));
         edits.extend(parts.iter().filter_map(|path| without_fault_and_repairs(&scenario.tree, path)));
         // A claim that refers to a fault may be false without it for any protocol.
         if self.reason.knows_correct() || self.reason.sought.claim().is_none() && self.reason.is_free() {
@@ -326,6 +327,21 @@ impl Timed<'_> {
         }
         edits
     }
+}
+
+/// Returns edits that each leave out those of the `parts` that cut links at the same time. If the fault model is exact, these cuts are one
+/// partition, and none of them can go alone.
+fn without_partitions(scenario: &Scenario, parts: &[Path]) -> Vec<Edit> {
+    let mut partitions: SortedMap<SimTime, Vec<Path>> = SortedMap::new();
+    for (index, rule) in scenario.plan.rules.iter().enumerate() {
+        let path = vec!["faults".to_owned(), index.to_string()];
+        if let (Trigger::At(start), Action::Link(LinkAction::Cut, _)) = (&rule.trigger, &rule.action)
+            && parts.contains(&path)
+        {
+            partitions.entry(*start).or_default().push(path);
+        }
+    }
+    partitions.values().filter(|cuts| cuts.len() > 1).cloned().map(Edit::Without).collect()
 }
 
 /// Returns the edit that leaves out an entry of `faults` with those that repair it, such as `Resume(Same(label))`. `None` if there are none.
