@@ -89,8 +89,8 @@ impl Server {
                 self.execute(ctx, name, request);
             }
             Entry::Gone { to, .. } if !self.config.owner_check => {
-                rule!(ctx, MOVE "5. Redirect" Breaks: "by executing {op}, although it does not have the shard",
-                    op = request.op);
+                rule!(ctx, MOVE "5. Redirect" Breaks:
+                    "by executing a request for {key}, although it does not have the shard", key);
                 let (name, version) = (name.clone(), to.version);
                 self.save(ctx, SortedMap::from([(name.clone(), Entry::Here { version, shard: Shard::default() })]));
                 self.execute(ctx, name, request);
@@ -102,8 +102,8 @@ impl Server {
                 ctx.send(request.from, Msg::Moved { id: request.id, shard: name.clone(), to: *to });
             }
             // The client knows more than this server: the shard is on its way here. The client will ask again.
-            _ => rule!(ctx, MOVE "5. Redirect" Refuses: "ignores {op}, because it does not answer for the shard",
-                op = request.op),
+            _ => rule!(ctx, MOVE "5. Redirect" Refuses:
+                "ignores a request for {key}, because it does not answer for the shard", key),
         }
     }
 
@@ -112,7 +112,7 @@ impl Server {
         let is_repeated = !op.is_read() && shard.answers.contains_key(&id);
         let outcome = shard.execute(id, &op);
         if is_repeated {
-            rule!(ctx, MOVE "5. Redirect": "gives the stored answer, because the write {op} is repeated", op);
+            rule!(ctx, MOVE "5. Redirect": "gives the stored answer, because it has executed this write before");
             return ctx.send(from, Msg::Answer(id, outcome));
         }
 
