@@ -107,6 +107,15 @@ fn a_storm_finds_a_guarantee_that_a_setting_or_an_excluded_fault_breaks() {
     }
 }
 
+/// In the storm with this seed, no offset of the key that the claims name is committed before the faults end.
+#[test]
+fn a_storm_judges_the_claims_about_a_key_that_its_random_calls_miss() {
+    let seed = 18_680_505_661;
+    let rebuilds = |model: &Model| model.name().contains("rebuild: ViewOnly") && model.name().contains("view: Sum");
+    let model = model::all().into_iter().find(rebuilds).unwrap();
+    assert_eq!(sweep(&model, seed..seed + 1), Ok(()));
+}
+
 #[test]
 fn an_operation_of_an_isolated_node_ends_within_its_timeout() {
     let mut models = model::chosen();
