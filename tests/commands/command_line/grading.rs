@@ -2,6 +2,8 @@
 
 use pessimist_testing::pessimist;
 use serde_json::Value;
+use std::collections::BTreeSet;
+use std::ffi::OsString;
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -282,7 +284,13 @@ mod soak {
             fs::remove_dir_all(reports).unwrap();
             files
         });
-        assert_eq!(graded[0].len(), 10 + 2 * size);
+        let replays = class.0.join("reports/replays");
+        let replayed = |(path, _): &(PathBuf, _)| Some(path.strip_prefix(&replays).ok()?.iter().next()?.to_owned());
+        assert_eq!(graded[0].iter().filter(|file| replayed(file).is_none()).count(), 11 + 2 * size);
+        let students: BTreeSet<OsString> = graded[0].iter().filter_map(replayed).collect();
+        assert_eq!(students.len(), size - 4, "all but the four solutions have a failure to replay");
+
+        assert_eq!(graded[0].len(), graded[1].len());
         for (one, other) in graded[0].iter().zip(&graded[1]) {
             assert!(one == other, "{} depends on the number of jobs", one.0.display());
         }
