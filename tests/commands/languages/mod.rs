@@ -72,7 +72,7 @@ fn check_election(program: &str) {
     assert_eq!(sweep("restarts").0, 0, "{program}");
     assert_eq!(
         line_with(&sweep("forgets-vote").1, "300 seeds"),
-        "300 seeds (0..300): 285 as expected, 15 not; 52801 events"
+        "300 seeds (0..300): 285 as expected, 15 not; 52757 events"
     );
 
     let (_, shrunk) =
