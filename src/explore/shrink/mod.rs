@@ -297,7 +297,7 @@ enum Smallest<'a> {
 }
 
 impl Smallest<'_> {
-    /// Leaves out operations and faults of a scenario that still has its streams, or steps of a schedule, if the result is long.
+    /// Shortens a long result. A schedule loses steps. A scenario loses operations and faults, but only if it still has its streams.
     fn shorten_if_long(&mut self, tries: &mut Tries<'_>) {
         match self {
             Smallest::Timed(timed) if timed.events() > LONG && timed.has_streams() => {

@@ -9,7 +9,7 @@ type Runs = Vec<Result<CheckedRun, Failure>>;
 /// The time for which a run goes on, to see whether the protocol repairs the failure.
 const MORE_TIME: SimSpan = SimSpan::millis(10_000);
 
-/// What counts as one fault among the cuts that begin at the same time.
+/// Several cuts can begin at the same time. This says whether each of them is a fault, or all of them together are one fault.
 #[derive(Clone, Copy, PartialEq)]
 #[allow(dead_code, reason = "two test programs have this file, and one of them needs only `Together`")]
 pub enum Cuts {

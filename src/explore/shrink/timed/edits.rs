@@ -329,8 +329,8 @@ impl Timed<'_> {
     }
 }
 
-/// Returns edits that each leave out those of the `parts` that cut links at the same time. If the fault model is exact, these cuts are one
-/// partition, and none of them can go alone.
+/// Returns one edit for each partition among the `parts`, which leaves it out. A partition is a group of cuts that begin at the same time.
+/// If the fault model is exact, none of these cuts can go alone.
 fn without_partitions(scenario: &Scenario, parts: &[Path]) -> Vec<Edit> {
     let mut partitions: SortedMap<SimTime, Vec<Path>> = SortedMap::new();
     for (index, rule) in scenario.plan.rules.iter().enumerate() {
