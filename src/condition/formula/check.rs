@@ -5,6 +5,7 @@
 //!
 //! Such a mistake cannot count as unknown, as in a condition about facts, because a proof needs two truth values.
 
+use super::down::KnownNode;
 use super::{Data, Formula, Name, Operand, Over, Quantifier, Statement, Term, Variable, World};
 use crate::{Problem, Relation};
 use pessimist_node::SortedSet;
@@ -23,7 +24,8 @@ impl Formula {
     }
 
     pub(super) fn check_with(&self, world: &World<'_>, kinds: &[&str], hides_sets: bool) -> Checked {
-        Check { formula: self, world, kinds, hides_sets, variables: Vec::new() }.statement(&self.statement)
+        Check { formula: self, world, kinds, hides_sets, variables: Vec::new(), known_nodes: Vec::new() }
+            .statement(&self.statement)
     }
 
     /// Rejects a formula about each message of a kind that the world does not have.
@@ -102,14 +104,21 @@ struct Check<'a> {
     hides_sets: bool,
     /// The values that each variable can have.
     variables: Vec<Values>,
+    /// The nodes that must be down, or up, for the present part of the formula to matter.
+    known_nodes: Vec<KnownNode>,
 }
 
 impl Check<'_> {
     fn statement(&mut self, statement: &Statement) -> Checked {
         match statement {
-            Statement::All(parts) | Statement::Any(parts) => parts.iter().try_for_each(|part| self.statement(part)),
+            // A part of `and` matters only if the other parts are true, and a part of `or` only if they are false.
+            Statement::All(parts) => self.parts(parts, statement.known_nodes(true)),
+            Statement::Any(parts) => self.parts(parts, statement.known_nodes(false)),
             Statement::Not(part) => self.statement(part),
-            Statement::If(premise, then) => self.statement(premise).and_then(|()| self.statement(then)),
+            Statement::If(premise, then) => {
+                self.statement(premise)?;
+                self.parts(std::slice::from_ref(then), premise.known_nodes(true))
+            }
             Statement::Compare(left, relation, right) => self.comparison(left, *relation, right),
             Statement::In(element, list) => self.membership(element, list),
             Statement::Quantified(_, variables, body) => {
@@ -125,6 +134,14 @@ impl Check<'_> {
                 Ok(())
             }
         }
+    }
+
+    fn parts(&mut self, parts: &[Statement], known_nodes: Vec<KnownNode>) -> Checked {
+        let known_before = self.known_nodes.len();
+        self.known_nodes.extend(known_nodes);
+        parts.iter().try_for_each(|part| self.statement(part))?;
+        self.known_nodes.truncate(known_before);
+        Ok(())
     }
 
     /// Rejects variables that cannot all stand for different nodes. Groups do not overlap, so it is enough to count.
@@ -343,6 +360,7 @@ impl Check<'_> {
         let values: Values =
             records.iter().filter_map(|record| record.field(&name.text, self.world.cluster)).cloned().collect();
         if !values.is_empty() || records.is_empty() {
+            self.field_fits_known_node(whole, &records, name)?;
             return Ok(values);
         }
         if let Some(path) = records.iter().find_map(|record| path_to(record, &name.text)) {
@@ -355,6 +373,33 @@ impl Check<'_> {
         let keys = maps.filter_map(|map| map.elements()).flatten().map(|key| key.words(self.world.cluster));
         let known: SortedSet<String> = fields.chain(keys.take(MOST_KEYS)).collect();
         Err(Problem::unknown("field", &name.text, name.span.clone(), known))
+    }
+
+    /// Rejects a field that a node has only while it runs, if the formula says that the node is down, and the reverse.
+    fn field_fits_known_node(&self, node: &Operand, states: &[&Data], name: &Name) -> Checked {
+        let Some(&(_, is_down)) = self.known_nodes.iter().find(|(known, _)| *known == node.term) else {
+            return Ok(());
+        };
+        let mut records: Vec<&Data> = states.iter().copied().filter(|state| state.is_down() == is_down).collect();
+        if records.is_empty() {
+            return Ok(());
+        }
+
+        // A disk can get a field after the crashes that were seen.
+        let disks = states.iter().filter_map(|state| state.field("disk", self.world.cluster));
+        records.extend(disks.filter(|_| is_down));
+        if records.iter().any(|record| record.field(&name.text, self.world.cluster).is_some()) {
+            return Ok(());
+        }
+
+        let node = self.text(node);
+        let message = match is_down {
+            true => format!("{node} is down here, so it has the fields of its disk, and no field {}", name.text),
+            false => format!("{node} runs here, and has the field {} only while it is down", name.text),
+        };
+        let known: SortedSet<&str> = records.iter().flat_map(|it| it.fields()).map(|field| &*field.0).collect();
+        let label = format!("use one of: {}", known.into_iter().collect::<Vec<_>>().join(", "));
+        Err(Problem::new(message, name.span.clone()).label(label))
     }
 
     fn text(&self, operand: &Operand) -> &str {

@@ -5,6 +5,7 @@
 
 mod check;
 mod data;
+mod down;
 mod evaluation;
 mod number;
 mod parser;

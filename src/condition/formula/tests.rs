@@ -212,3 +212,47 @@ fn a_key_is_not_taken_for_a_variable() {
     assert_eq!(check("never x: x.values.x = 7").unwrap_err().message, "x is a variable, and also a key of x.values");
     assert_eq!(check("never y: y.values.z = 7").unwrap_err().accepted, "x");
 }
+
+#[test]
+fn a_field_must_exist_while_the_node_is_down_or_up_as_the_formula_says() {
+    let cluster = cluster();
+    let record = |fields: &[(&str, Data)]| {
+        Data::Record("".into(), fields.iter().map(|(name, value)| ((*name).into(), value.clone())).collect())
+    };
+    let one = || Data::Number(1.into());
+    let disk = record(&[("saved", one()), ("late", one())]);
+    let mut seen = Vocabulary::default();
+    seen.add_state(
+        cluster.id(0),
+        &record(&[("memory", one()), ("late", one()), ("disk", disk), ("down", Data::flag(false))]),
+    );
+    seen.add_state(cluster.id(0), &record(&[("saved", one()), ("down", Data::flag(true))]));
+    let problem = |text| seen.check(&Formula::parse(text, &cluster).unwrap(), &cluster, &[], false).err();
+
+    for text in [
+        "never a: a.down and a.memory > 1",
+        "never a: a.memory > 1 and a.down = true",
+        "never a, b: a.down and (b.down or a.memory > 1)",
+        "each a: if a.down then a.memory = 1",
+        "each a: not a.down or not a.memory > 1",
+        "not (n1.down and n1.memory > 1)",
+    ] {
+        let problem = problem(text).expect(text);
+        assert!(problem.message.ends_with("is down here, so it has the fields of its disk, and no field memory"));
+        assert_eq!(problem.label, "use one of: down, late, saved");
+    }
+    for text in ["never a: not a.down and a.saved > 1", "each a: a.down or a.saved = 1"] {
+        assert_eq!(problem(text).expect(text).message, "a runs here, and has the field saved only while it is down");
+    }
+    for text in [
+        "never a: a.down and a.saved > 1",
+        "never a: a.down and a.late > 1",
+        "never a, b: a.down and b.memory > 1",
+        "each a: a.down or a.memory = 1",
+        "each a: if a.down != true then a.memory = 1",
+        "each a: (a.down and a.saved = 1) or a.memory = 1",
+        "each a: (if a.down then a.saved = 1) and (if not a.down then a.memory = 1)",
+    ] {
+        assert!(problem(text).is_none(), "{text}");
+    }
+}
