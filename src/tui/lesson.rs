@@ -53,9 +53,7 @@ impl Lesson {
 impl Future {
     /// Prepares the run of a scenario. `runner` runs other seeds later, once the user answers a question about many runs.
     pub fn new(scenario: &Scenario, mut opened: RecordedRun, runner: Option<&dyn Runner>, asks: bool) -> Self {
-        let mut violations = shown_violations(scenario, &opened.judge);
-        // If the protocol's code fails, the run ends early. Promises about its end then fail for that reason alone.
-        violations.retain(|violation| opened.session.panic().is_none() || is_momentary(&opened.judge, violation));
+        let violations = shown_violations(scenario, &opened.judge);
         let end = opened.session.end();
         let rulings: Vec<_> = scenario.expect.iter().map(|it| opened.judge.ruling(&it.claim, end)).collect();
         let story = story_input(scenario, &opened, &rulings, &violations, false);

@@ -41,7 +41,7 @@ function recordingOf({ name, text, seed, variant, code, deeds }) {
 }
 
 /**
- * Returns the film of a run that an error has ended. The checks take its last step for a regular end, so their verdicts would be false.
+ * Returns the film of a run that an error has ended. Its verdicts would be about the beginning only, so it shows just what has failed.
  * @param {LiveFilm} film @param {string} failure @returns {LiveFilm}
  */
 function endedByError(film, failure) {

@@ -193,6 +193,10 @@ impl Judge {
         }
 
         let found = self.check_facts(property)?;
+        if let Some(reason) = self.excuse_after_code_failure(property, found.as_ref()) {
+            return Err(reason);
+        }
+
         match &self.service {
             Some(service) => service.confirm(self, property, found),
             None => Ok(found),

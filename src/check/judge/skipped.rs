@@ -77,6 +77,8 @@ pub struct RunDetails {
     pub skipped_steps: usize,
     /// The messages and timers whose handlers never ran, if coverage was measured.
     pub idle_handlers: Option<Vec<String>>,
+    /// Whether an error in the protocol's code has ended the run.
+    pub code_has_failed: bool,
     /// The claims that are false only because the run has ended too early. They are not judged.
     pub too_short: Vec<TooShort>,
     /// The claims that are true only because the run has ended at a lucky moment.

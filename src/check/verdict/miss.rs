@@ -67,8 +67,11 @@ pub fn doubts(judge: &Judge, claim: &Claim) -> Vec<String> {
 /// it: for example, the event of a lost write is its acknowledgement.
 pub fn is_momentary(judge: &Judge, violation: &Violation) -> bool {
     let Violation { promise, event, culprits, .. } = violation;
-    let is_about_the_end = promise.is_liveness()
-        || matches!(promise, Property::AcksDurable | Property::WritesKept | Property::SameVerdict)
-        || culprits.iter().any(|culprit| culprit > event);
+    let is_about_the_end = is_about_last_state(*promise) || culprits.iter().any(|culprit| culprit > event);
     !is_about_the_end || judge.violations().any(|seen| seen.promise == *promise)
+}
+
+/// Returns whether a property says what must be true when the run has ended.
+pub(super) fn is_about_last_state(property: Property) -> bool {
+    property.is_liveness() || matches!(property, Property::AcksDurable | Property::WritesKept | Property::SameVerdict)
 }

@@ -3,6 +3,7 @@
 //! A property without evidence is neither kept nor violated. Its row in the table says what counts as one observation, and which facts a
 //! protocol must declare for there to be any.
 
+mod code_failure;
 mod defaults;
 mod end;
 mod held_up;
@@ -141,7 +142,9 @@ impl Judge {
             return Finding::undecided(reason);
         }
 
-        self.find_livelock(claim).unwrap_or_else(|| self.unless_held_up(claim, self.find_claim(claim, end)))
+        let finding =
+            self.find_livelock(claim).unwrap_or_else(|| self.unless_held_up(claim, self.find_claim(claim, end)));
+        self.unless_code_failed(claim, finding)
     }
 
     fn find_claim(&self, claim: &Claim, end: SimTime) -> Finding {

@@ -82,9 +82,7 @@ pub fn failures(scenario: &Scenario, opened: &mut RecordedRun, rulings: &[(Rulin
         }
     }
 
-    // If the protocol's code fails, the run ends early. Claims about its end then fail for that reason alone.
     if let Some(panic) = opened.session.panic() {
-        all.retain(|failure| failure.is_momentary);
         let mut failure = Failure::new("THE CODE FAILS", "The protocol's code fails".to_owned(), Some(panic.event));
         failure.blamed.insert(panic.event, Some("code fails".to_owned()));
         all.push(failure);

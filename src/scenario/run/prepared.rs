@@ -281,7 +281,9 @@ impl<N: Node> Prepared<N> {
         }
         note_planned_faults(session.last(), &mut watch.0);
         read_disks(session.last(), &self.config, &mut watch.0);
-        if session.over() == StopReason::Quiet {
+        if session.panic().is_some() {
+            run_details_mut(&mut watch.0).code_has_failed = true;
+        } else if session.over() == StopReason::Quiet {
             mark_quiet(&mut watch.0);
         }
         session.false_conditions = self.claims.false_conditions(&watch.0, session.end());

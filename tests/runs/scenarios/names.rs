@@ -9,6 +9,7 @@ use pessimist::protocols::{
     snapshot,
 };
 use pessimist::scenario::{Registry, Scenario, library};
+use pessimist_check::Ruling;
 use pessimist_trace::Lines;
 use regex::Regex;
 use std::collections::{BTreeMap, BTreeSet};
@@ -234,4 +235,32 @@ fn a_run_that_ends_in_a_panic_can_be_inspected() {
     // Without the debugger, the panic is an ordinary failure.
     assert!(runner.open(0, Lines::None, &mut |_, _| true).is_err());
     assert!(runner.judge(0).is_err());
+}
+
+#[test]
+fn a_run_that_ends_in_a_panic_is_not_judged_by_its_end() {
+    let text = r#"Scenario(title: "Knock", protocol: Fragile, cluster: {"door": ["a", "b"]}, until: "1s", expect: [
+        Always("each n: n.heard <= 9"),
+        Always("each n: n.heard <= 1"),
+        Eventually(that: "each n: n.heard <= 9", after: End),
+        Eventually(that: "some n: n.heard = 9"),
+        Not(Eventually(that: "some n: n.heard = 9")),
+        Holds(Convergence),
+        Holds(AcksDurable),
+    ])"#;
+    let scenario = Scenario::parse("knock.ron", text, None).unwrap();
+    let runner = Registry::empty().with::<Fragile>("Fragile").prepare(&scenario).unwrap();
+    let opened = runner.open_to_panic(0, Lines::None, &mut |_, _| true).unwrap();
+    let rulings: Vec<_> =
+        scenario.expect.iter().map(|it| opened.judge.ruling(&it.claim, opened.session.end())).collect();
+
+    assert_eq!((rulings[0].0, rulings[1].0), (Ruling::Held, Ruling::Broken));
+    for (ruling, verdict) in &rulings[2..] {
+        assert_eq!(*ruling, Ruling::Undecided, "{}", verdict.text);
+        assert!(
+            verdict.text.ends_with("the run ends early, with an error in the protocol's code"),
+            "{}",
+            verdict.text
+        );
+    }
 }

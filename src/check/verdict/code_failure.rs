@@ -1,0 +1,53 @@
+//! The verdicts on a run that an error in the protocol's code has ended.
+//!
+//! The nodes had no time to finish their work, so the end of such a run shows nothing. Only claims about each moment are judged, and
+//! failures that no later event could undo.
+
+use super::miss::is_about_last_state;
+use super::states::tell_state;
+use super::{Finding, Miss, is_momentary};
+use crate::claim::Claim;
+use crate::judge::Judge;
+use crate::property::{Property, definition_of};
+use crate::run_details;
+use crate::violation::Violation;
+
+const REASON: &str = "the run ends early, with an error in the protocol's code";
+
+impl Judge {
+    /// Returns the reason not to judge a property, if an error has ended the run and the result depends on that end.
+    pub(crate) fn excuse_after_code_failure(&self, property: Property, found: Option<&Violation>) -> Option<String> {
+        if !run_details(self).code_has_failed {
+            return None;
+        }
+
+        let depends_on_the_end = match found {
+            Some(violation) => definition_of(property).is_broken_while_unfinished || !is_momentary(self, violation),
+            None => definition_of(property).needs_the_end || is_about_last_state(property),
+        };
+        depends_on_the_end.then(|| REASON.to_owned())
+    }
+
+    /// Replaces the finding on a claim, if an error has ended the run and later events could have changed the finding.
+    pub(super) fn unless_code_failed(&self, claim: &Claim, finding: Finding) -> Finding {
+        let is_final =
+            matches!(finding.miss, Some(Miss::Late(_) | Miss::OtherValue | Miss::Failed | Miss::Succeeded));
+        if !run_details(self).code_has_failed || is_final {
+            return finding;
+        }
+
+        let subject = match claim {
+            // A property has its own excuse, and `Not` has that of the claim inside it.
+            Claim::Holds(_) | Claim::Violated(_) | Claim::Not(_) | Claim::Always(_) => return finding,
+            Claim::Eventually { that, .. } => tell_state(self, that),
+            Claim::AtLeast(measure, _) | Claim::AtMost(measure, _) => measure.words().to_owned(),
+            Claim::Noted(words) => format!("the note {words:?}"),
+            Claim::Durable(label)
+            | Claim::Got(label, _)
+            | Claim::Ok(label)
+            | Claim::Failed(label)
+            | Claim::Unknown(label) => label.to_string(),
+        };
+        Finding::undecided(format!("{subject}: {REASON}"))
+    }
+}
