@@ -351,7 +351,7 @@ fn about_node(canvas: &Canvas<'_>, model: &Model, scene: &Scene, roomy: bool) ->
         let timer = if timer.is_empty() { "its timer".to_owned() } else { format!("timer {timer}") };
         lines.push((format!("{timer} {when}"), canvas.plain()));
     }
-    let not_durable = |writes| (format!("{writes} writes are not durable yet"), canvas.plain());
+    let not_durable = |writes| (format!("not durable yet: {}", count_of(writes, "write")), canvas.plain());
     lines.extend(Some(picture.unsynced).filter(|writes| *writes > 0).map(not_durable));
     let local = picture.local.filter(|_| !model.has_logged_times());
     let off = local.map(|local| (local, local.0.saturating_sub(scene.picture.time.0 as i64)));
