@@ -106,6 +106,10 @@ pub(super) fn why_field(
     let mut lines = hung_as_written("WRITES  ", &history.summary());
     lines.extend(history.rows(trace, first, last));
     lines.extend(history.limit().iter().flat_map(|limit| hung_as_written("NOTE  ", limit)));
+    if let Some(panic) = opened.session.panic() {
+        let note = format!("The run ends early, because the protocol's code fails at {}.", panic.event);
+        lines.extend(hung_as_written("NOTE  ", &note));
+    }
     if history.writes.len() > first + last + 1 {
         lines.push(format!("ALL  {}", prepared.command("why", &[&history.name, "--all"])));
     }

@@ -220,7 +220,8 @@ fn verdicts(head: &str, mut verdicts: Vec<&Judgement>, verbose: bool) -> Vec<Str
     let room = if all <= SHOWN || verbose { all } else { SHOWN - 1 };
     let (mut lines, mut left) = (Vec::new(), verdicts.len());
     for (item, claims) in items {
-        if lines.len() + item.len() > room {
+        // The first claim is shown however long it is.
+        if !lines.is_empty() && lines.len() + item.len() > room {
             lines.push(format!("{head}{left} more (--verbose)"));
             break;
         }

@@ -49,6 +49,28 @@ fn a_report_names_the_missing_field_and_the_node_that_is_down() {
 }
 
 #[test]
+fn a_long_formula_is_shown_if_it_is_the_only_broken_one() {
+    pessimist_testing::needs_python!();
+    let formula = "a.down and a.role = none and ".repeat(14);
+    let expected = format!("expect: [Always(\"never server a: {formula}a.down\")])");
+    let scenario = WRITES.split("expect:").next().unwrap().to_owned() + &expected;
+
+    let text = story("long-formula", LOG, &scenario);
+    assert!(text.contains("BROKEN never server a:") && !text.contains("1 more (--verbose)"), "{text}");
+}
+
+#[test]
+fn the_writes_of_a_field_say_that_an_error_has_ended_the_run() {
+    pessimist_testing::needs_python!();
+    let folder = folder("writes-before-error");
+    let program =
+        write(&folder, "main.py", &LOG.replace("run(Log)", "Log.on_Put = lambda *_, **fields: 1 / 0\nrun(Log)"));
+
+    let (_, text) = execute(&["why", &write(&folder, "run.ron", WRITES), "n1.log", "--program", &program]);
+    assert!(text.contains("The run ends early, because the protocol's code fails at e"), "{text}");
+}
+
+#[test]
 fn the_ballots_of_a_program_are_not_rewritten() {
     pessimist_testing::needs_python!();
     let program = LOG.replace("Log", "Paxos").replace("self.log = []", "print('promises ballot 7 of p2')");
