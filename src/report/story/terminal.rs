@@ -78,16 +78,16 @@ impl TerminalStory<'_> {
             };
             lines.extend(report.into_iter().chain([String::new()]));
         }
-        let stamps = stamped_events(self.opened.session.trace(), verbose);
-        let input = self.input(rulings, &shown, verbose, answered, brief.len());
+        let mut stamps = stamped_events(self.opened.session.trace(), verbose);
+        if !stamps.is_empty() {
+            stamps.push(String::new());
+        }
+        let input = self.input(rulings, &shown, verbose, answered, stamps.len() + brief.len());
         let mut story = Story::new(&index, &input).printed();
         if let RunSource::Log { head } = &self.source {
             story.head = head.iter().flat_map(|line| wrap(line, COLUMNS, COLUMNS)).collect();
         }
-        if !stamps.is_empty() {
-            story.body.extend(stamps.into_iter().chain([String::new()]));
-        }
-        story.body.extend(brief.into_iter().chain(whole));
+        story.body.extend(stamps.into_iter().chain(brief).chain(whole));
         let explanation = self.explanation();
         let reason = explanation.lines();
         if !reason.is_empty() {
