@@ -143,6 +143,8 @@ struct ReadLog {
     holds: BTreeSet<u64>,
     /// The operations covered by the snapshot, by client: all below the first number, and those in the set.
     snapshot: BTreeMap<u64, (u64, BTreeSet<u64>)>,
+    /// The values in the snapshot, by key.
+    values: Value,
     leads: Option<u64>,
 }
 
@@ -151,6 +153,21 @@ impl ReadLog {
         let (id, client) = (u64::from(write.id.0), write.client.index() as u64);
         let covers = |(below, done): &(u64, BTreeSet<u64>)| id < *below || done.contains(&id);
         self.holds.contains(&id) || self.snapshot.get(&client).is_some_and(covers)
+    }
+
+    /// Returns whether the only sign of a write is that its client no longer awaits it. After a disk has lost data, that proves nothing:
+    /// the client may have got its answer before the loss.
+    fn has_only_forgotten(&self, write: &OperationHistory) -> bool {
+        let session = self.snapshot.get(&(write.client.index() as u64));
+        let is_forgotten = session.is_some_and(|(below, _)| u64::from(write.id.0) < *below);
+        let is_in_list = match &write.op {
+            Op::Append(key, item) => {
+                let items = self.values[&**key]["List"].as_array();
+                items.is_some_and(|items| items.contains(&serde_json::to_value(item).unwrap()))
+            }
+            _ => false,
+        };
+        is_forgotten && !is_in_list
     }
 
     fn of_raft(server: &Server) -> Self {
@@ -170,6 +187,7 @@ impl ReadLog {
             last: (last_term, covered + entries.len() as u64),
             holds: entries.iter().filter_map(serial).collect(),
             snapshot: sessions.map(session).collect(),
+            values: snapshot["machine"]["values"].clone(),
             leads: server.leads,
         }
     }
@@ -182,6 +200,7 @@ impl ReadLog {
             last: (entries.last().map_or(0, |entry| number(&entry["epoch"])), entries.len() as u64),
             holds: entries.iter().map(|entry| number(&entry["operation"])).collect(),
             snapshot: BTreeMap::new(),
+            values: Value::Null,
             leads: server.leads,
         }
     }
@@ -295,7 +314,10 @@ fn compare(storm: &Storm, judge: &Judge, servers: &[Server], tally: &mut Tally) 
         "Raft" | "LeaderBroadcast" => {
             let logs: Vec<ReadLog> = servers.iter().map(ReadLog::of_raft).collect();
             tally.leaderless += u64::from(leading(&logs).is_none());
-            Box::new(move |write| raft_fate(&logs, write))
+            Box::new(move |write| match raft_fate(&logs, write) {
+                Fate::Kept if !storm.honest && logs.iter().any(|log| log.has_only_forgotten(write)) => Fate::Open,
+                fate => fate,
+            })
         }
         "SingleLeader" => {
             let logs: Vec<ReadLog> = servers.iter().map(ReadLog::of_database).collect();
@@ -392,6 +414,15 @@ fn verdicts_agree_with_the_disks() {
         count(Fate::Kept) > 3 * runs && count(Fate::Gone) > runs / 3 && tally.leaderless > runs / 15,
         "the runs do not cover enough cases"
     );
+}
+
+#[test]
+fn a_write_that_wiped_disks_have_lost_is_not_kept_by_its_session() {
+    let storm = Storm::new("raft/snapshot-catch-up", 156_006_007).unwrap();
+    let runner = Registry::standard().prepare(&storm.scenario).unwrap();
+    let mut tally = Tally::default();
+    check::<raft::Raft>(&storm, &*runner, "replica", &mut tally);
+    assert_right(&tally);
 }
 
 /// A judge that misses the facts about data that restarted nodes find on their disks.
