@@ -1,4 +1,6 @@
-//! What a statement says about which nodes are down. A node that is down has other fields than one that runs.
+//! Finds the nodes that a statement requires to be down, or to be running.
+//!
+//! The check of field names needs this, because a node that is down has only the fields of its disk.
 
 use super::{Data, Statement, Term};
 use crate::Relation;
@@ -7,7 +9,7 @@ use crate::Relation;
 pub(super) type KnownNode = (Term, bool);
 
 impl Statement {
-    /// Returns the nodes that are known to be down or up if this statement is true or, without `is_true`, if it is false.
+    /// Assumes that this statement has the truth value `is_true`, and returns the nodes that must then be down, or be running.
     ///
     /// For example, if `a.down and a.term = 1` is true, then `a` is down. If `a.down or a.term = 1` is false, then `a` is up.
     pub(super) fn known_nodes(&self, is_true: bool) -> Vec<KnownNode> {
