@@ -37,6 +37,12 @@ impl Judge {
         }
 
         let subject = match claim {
+            // The moment from which the condition counts could still have come.
+            Claim::Always(invariant) if finding.miss == Some(Miss::NeverHappened) => invariant.that.to_string(),
+            // The expected violation could still have come. A story puts the name of the property before this reason.
+            Claim::Violated(_) if finding.miss == Some(Miss::Opposite) => {
+                return Finding::undecided(REASON.to_owned());
+            }
             // A property has its own excuse, and `Not` has that of the claim inside it.
             Claim::Holds(_) | Claim::Violated(_) | Claim::Not(_) | Claim::Always(_) => return finding,
             Claim::Eventually { that, .. } => tell_state(self, that),

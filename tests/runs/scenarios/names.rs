@@ -239,12 +239,14 @@ fn a_run_that_ends_in_a_panic_can_be_inspected() {
 
 #[test]
 fn a_run_that_ends_in_a_panic_is_not_judged_by_its_end() {
-    let text = r#"Scenario(title: "Knock", protocol: Fragile, cluster: {"door": ["a", "b"]}, until: "1s", expect: [
+    let text = r#"Scenario(title: "Knock", protocol: Fragile, cluster: {"door": ["a", "b"]}, until: "1s",
+      faults: [(label: "late", at: "900ms", do: Mark)], expect: [
         Always("each n: n.heard <= 9"),
         Always("each n: n.heard <= 1"),
         Eventually(that: "each n: n.heard <= 9", after: End),
         Eventually(that: "some n: n.heard = 9"),
         Not(Eventually(that: "some n: n.heard = 9")),
+        Always(that: "each n: n.heard <= 9", after: "late"),
         Holds(Convergence),
         Holds(AcksDurable),
     ])"#;
