@@ -71,7 +71,7 @@ fn keep_or_write(folder: &Path, path: &str, content: &[u8]) -> io::Result<()> {
     if fs::read(&path).is_ok_and(|found| found == content) {
         return Ok(());
     }
-    let written = path.parent().map_or(Ok(()), fs::create_dir_all).and_then(|()| fs::write(&path, content));
+    let written = pessimist_trace::files::write_with_folders(&path, content);
     written.map_err(|error| io::Error::new(error.kind(), format!("{} cannot be written: {error}", path.display())))
 }
 

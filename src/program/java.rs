@@ -9,7 +9,7 @@ use crate::language::{Compiler, Language, compile, file_name};
 use crate::text::printable;
 use crate::tools::Tool;
 use pessimist_node::fingerprint;
-use pessimist_trace::files::{private_folder, replace_file, user_folder};
+use pessimist_trace::files::{create_private_folder, replace_file, user_folder};
 use std::collections::BTreeMap;
 use std::ffi::OsString;
 use std::fs;
@@ -140,7 +140,7 @@ fn store(entry: &Path, build: &Path) -> Option<()> {
     let cache = entry.parent()?;
     let classes: BTreeMap<String, String> =
         files_below(build, ".class")?.into_iter().map(|(path, content)| (path, to_hex(&content))).collect();
-    private_folder().recursive(true).create(cache).ok()?;
+    create_private_folder(cache).ok()?;
     replace_file(entry, serde_json::to_vec(&classes).ok()?).ok()?;
 
     let mut entries: Vec<fs::DirEntry> = fs::read_dir(cache).ok()?.flatten().collect();

@@ -24,7 +24,7 @@ use crate::similarity::SourceText;
 use crate::skeletons::solution_path;
 use crate::starter_crate::{Source, exam_files, examiner_files};
 use pessimist_explore::in_parallel;
-use pessimist_trace::files::private_folder;
+use pessimist_trace::files::create_private_folder;
 use serde::de::DeserializeOwned;
 use std::cell::OnceCell;
 use std::collections::BTreeMap;
@@ -159,7 +159,7 @@ impl Grader<'_> {
     pub fn prepare(&self, submissions: &[PathBuf]) -> Result<(), String> {
         (self.say)("preparing the build".to_owned());
         let crates = self.crates_folder();
-        let created = private_folder().recursive(true).create(&crates).and_then(|()| keep_private(&crates));
+        let created = create_private_folder(&crates).and_then(|()| keep_private(&crates));
         created.map_err(|error| {
             format!("{} cannot be written: {error}\nChoose another folder with --work DIR.", crates.display())
         })?;

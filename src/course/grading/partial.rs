@@ -8,7 +8,7 @@ use super::gradebook::{Marked, Outcome};
 use super::grader::{Grader, NO_ANSWER};
 use super::saved::SavedMarks;
 use super::submissions::Submission;
-use pessimist_trace::files::{private_folder, replace_file};
+use pessimist_trace::files::{create_private_folder, replace_file};
 use serde_json::json;
 use std::path::{Path, PathBuf};
 use std::{fs, io};
@@ -51,7 +51,7 @@ impl<'a> PartialMarks<'a> {
             return Ok(());
         }
         let marks = json!([SavedMarks::new(marked), evidence]).to_string();
-        private_folder().recursive(true).create(&self.folder)?;
+        create_private_folder(&self.folder)?;
         replace_file(&self.path(submission), format!("{}\n{marks}", self.seal(submission, &marks)))
     }
 

@@ -1,6 +1,6 @@
 //! The file with a secret that `grade` has drawn.
 
-use pessimist_trace::files::{add_file, private_folder};
+use pessimist_trace::files::{add_file, create_private_folder};
 use std::path::Path;
 use std::{fs, io};
 
@@ -12,7 +12,7 @@ pub fn read_secret(path: &Path) -> Option<String> {
 
 /// Writes a secret into a file that only its owner can read. Returns the secret in that file: another grading may have been first.
 pub fn keep_secret(path: &Path, secret: &str) -> io::Result<String> {
-    private_folder().recursive(true).create(path.parent().unwrap_or(path))?;
+    create_private_folder(path.parent().unwrap_or(path))?;
     if fs::metadata(path).is_ok_and(|file| file.len() == 0) {
         fs::remove_file(path)?;
     }

@@ -99,9 +99,9 @@ pub(super) fn remove(folder: &Path) {
     }
 }
 
-pub(super) fn write(path: &Path, text: &str) -> io::Result<()> {
+pub(super) fn write(path: &Path, content: impl AsRef<[u8]>) -> io::Result<()> {
     fs::create_dir_all(folder_of(path))?;
-    fs::write(path, text)
+    fs::write(path, content)
 }
 
 /// Returns Pessimist's folder in an XDG base directory, which is named by `variable` or else lies below the home folder. The XDG
@@ -110,6 +110,13 @@ pub fn user_folder(variable: &str, below_home: &str) -> Option<PathBuf> {
     let named = std::env::var_os(variable).map(PathBuf::from).filter(|path| path.is_absolute());
     let base = named.or_else(|| Some(std::env::home_dir().filter(|home| home.is_absolute())?.join(below_home)))?;
     Some(base.join("pessimist"))
+}
+
+/// Creates a folder that other users cannot read, and its parents. Like [`write_with_folders`](super::write_with_folders), it does
+/// nothing once a signal has begun to remove the temporary folders.
+pub fn create_private_folder(path: &Path) -> io::Result<()> {
+    let _all = temporaries();
+    private_folder().recursive(true).create(path)
 }
 
 /// Returns a builder for folders that other users cannot read.

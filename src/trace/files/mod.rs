@@ -6,7 +6,8 @@ mod new_file;
 mod tests;
 
 pub use folders::{
-    PrivateFolder, add_folder, private_folder, remove_temporary_folder, temporary_folder, user_folder,
+    PrivateFolder, add_folder, create_private_folder, private_folder, remove_temporary_folder, temporary_folder,
+    user_folder,
 };
 pub use new_file::{NewFile, add_file, replace_file};
 
@@ -43,9 +44,9 @@ pub fn remove_temporaries() {
 
 /// Writes a file and its folders, unless [`remove_temporaries`] has begun. Otherwise a thread that is still at work could create a removed
 /// folder again, or write what it concludes from a missing one.
-pub fn write_with_folders(path: &Path, text: &str) -> io::Result<()> {
+pub fn write_with_folders(path: &Path, content: impl AsRef<[u8]>) -> io::Result<()> {
     let _all = temporaries();
-    folders::write(path, text)
+    folders::write(path, content)
 }
 
 /// Returns the builder of names for a file or a folder that is still being written.

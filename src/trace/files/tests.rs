@@ -70,3 +70,19 @@ fn a_private_folder_is_removed_with_its_files() {
     drop(folder);
     assert!(!path.exists() && !temporaries().folders.contains(&path));
 }
+
+#[test]
+#[expect(clippy::disallowed_methods, reason = "gives other threads time to go wrong")]
+fn nothing_is_created_while_a_signal_removes_the_temporary_folders() {
+    let folder = PrivateFolder::with_files(&[]).unwrap();
+    std::thread::scope(|scope| {
+        let removal = temporaries();
+        scope.spawn(|| create_private_folder(&folder.path().join("builds/gossip")).unwrap());
+        scope.spawn(|| write_with_folders(&folder.path().join("sources/main.py"), "").unwrap());
+        std::thread::sleep(std::time::Duration::from_millis(50));
+        let created = names(folder.path());
+        drop(removal);
+        assert_eq!(created, [""; 0]);
+    });
+    assert_eq!(names(folder.path()), ["builds", "sources"]);
+}

@@ -307,6 +307,7 @@ fn an_interruption_leaves_no_solution_behind() {
     assert!((0..1000).any(is_clean), "{:?}", entries().map(|entry| entry.file_name()).collect::<Vec<_>>());
 
     // A later grading takes up the marks so far, if this one has come far enough to create their folder.
-    let mut kept = std::fs::read_dir(folder.0.join("work")).into_iter().flatten().flatten();
-    assert!(kept.all(|entry| entry.file_name() == "partial-marks"));
+    let kept = std::fs::read_dir(folder.0.join("work")).into_iter().flatten().flatten();
+    let kept: Vec<_> = kept.map(|entry| entry.file_name()).collect();
+    assert!(kept.iter().all(|name| name == "partial-marks"), "{kept:?}");
 }

@@ -4,7 +4,7 @@ use crate::assignment_folder::solution::write_program;
 use crate::grading::confinement::toolchains::{Toolchain, output};
 use crate::grading::confinement::{Access, Confinement, Stage};
 use pessimist_program::{Language, Launcher};
-use pessimist_trace::files::{private_folder, user_folder};
+use pessimist_trace::files::{create_private_folder, user_folder};
 use std::collections::BTreeMap;
 use std::env::consts::EXE_SUFFIX;
 use std::fs;
@@ -128,5 +128,5 @@ impl Tools {
 /// Returns the folder in which Go keeps its compiled standard library. It is not the one of the teacher's own programs.
 fn go_cache() -> Option<PathBuf> {
     let folder = user_folder("XDG_CACHE_HOME", ".cache")?.join("go");
-    private_folder().recursive(true).create(&folder).ok().map(|()| folder)
+    create_private_folder(&folder).ok().map(|()| folder)
 }
