@@ -28,7 +28,8 @@ impl Judge {
         depends_on_the_end.then(|| REASON.to_owned())
     }
 
-    /// Replaces the finding on a claim, if an error has ended the run and later events could have changed the finding.
+    /// Replaces the finding on a claim, if an error has ended the run and later events could have changed the finding. A claim about
+    /// each moment still holds, and says for how long.
     pub(super) fn unless_code_failed(&self, claim: &Claim, finding: Finding) -> Finding {
         let is_final =
             matches!(finding.miss, Some(Miss::Late(_) | Miss::OtherValue | Miss::Failed | Miss::Succeeded));
@@ -36,14 +37,21 @@ impl Judge {
             return finding;
         }
 
+        let is_opposite = finding.miss == Some(Miss::Opposite);
         let subject = match claim {
             // The moment from which the condition counts could still have come.
             Claim::Always(invariant) if finding.miss == Some(Miss::NeverHappened) => invariant.that.to_string(),
-            // The expected violation could still have come. A story puts the name of the property before this reason.
-            Claim::Violated(_) if finding.miss == Some(Miss::Opposite) => {
-                return Finding::undecided(REASON.to_owned());
+            Claim::Holds(_) | Claim::Always(_) if finding.miss.is_none() => {
+                return Finding { text: format!("until the error: {}", finding.text), ..finding };
             }
-            // A property has its own excuse, and `Not` has that of the claim inside it.
+            // The expected violation could still have come. A story puts the name of the property before this reason.
+            Claim::Violated(_) if is_opposite => return Finding::undecided(REASON.to_owned()),
+            Claim::Not(inner) if is_opposite => match &**inner {
+                Claim::Holds(_) => return Finding::undecided(REASON.to_owned()),
+                Claim::Always(invariant) => invariant.that.to_string(),
+                _ => return finding,
+            },
+            // A property has its own excuse. In all other cases, `Not` has that of the claim inside it.
             Claim::Holds(_) | Claim::Violated(_) | Claim::Not(_) | Claim::Always(_) => return finding,
             Claim::Eventually { that, .. } => tell_state(self, that),
             Claim::AtLeast(measure, _) | Claim::AtMost(measure, _) => measure.words().to_owned(),

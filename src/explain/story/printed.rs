@@ -199,7 +199,7 @@ fn unjudged(unjudged: &[String], verbose: bool) -> Vec<String> {
     let listed = if verbose || unjudged.len() <= UNJUDGED { unjudged.len() } else { UNJUDGED - 1 };
     let mut lines: Vec<String> = unjudged[..listed].iter().flat_map(|text| hung(UNJUDGED_HEAD, text)).collect();
     if listed < unjudged.len() {
-        lines.push(format!("{UNJUDGED_HEAD}{} more had nothing to judge (--verbose)", unjudged.len() - listed));
+        lines.push(format!("{UNJUDGED_HEAD}{} more (--verbose)", unjudged.len() - listed));
     }
     lines
 }

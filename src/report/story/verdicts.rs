@@ -251,7 +251,7 @@ pub fn unjudged_without_plot(scenario: &Scenario, rulings: &[(Ruling, Verdict)])
 pub fn unjudged(rulings: &[(Ruling, Verdict)]) -> Vec<String> {
     let unjudged = rulings.iter().filter(|(ruling, _)| !matches!(ruling, Ruling::Held | Ruling::Broken));
     unjudged
-        .map(|(_, verdict)| match verdict.claim {
+        .map(|(_, verdict)| match affirmed(&verdict.claim) {
             Claim::Holds(property) | Claim::Violated(property) => format!("{property}: {}", verdict.text),
             _ => verdict.text.clone(),
         })

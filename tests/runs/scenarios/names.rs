@@ -203,6 +203,7 @@ impl Node for Fragile {
     type Disk = ();
 
     fn boot(ctx: &mut Ctx<Self>, (): &(), (): &()) -> Self {
+        ctx.observe(pessimist::node::Fact::BecameLeader { term: ctx.me().index() as u64 + 1 });
         ctx.others().for_each(|other| ctx.send(other, Knock { number: 1 }));
         Fragile { heard: 0 }
     }
@@ -243,10 +244,14 @@ fn a_run_that_ends_in_a_panic_is_not_judged_by_its_end() {
       faults: [(label: "late", at: "900ms", do: Mark)], expect: [
         Always("each n: n.heard <= 9"),
         Always("each n: n.heard <= 1"),
+        Holds(ElectionSafety),
+        Not(Holds(ElectionSafety)),
+        Violated(ElectionSafety),
         Eventually(that: "each n: n.heard <= 9", after: End),
         Eventually(that: "some n: n.heard = 9"),
         Not(Eventually(that: "some n: n.heard = 9")),
         Always(that: "each n: n.heard <= 9", after: "late"),
+        Not(Always("each n: n.heard <= 9")),
         Holds(Convergence),
         Holds(AcksDurable),
     ])"#;
@@ -257,7 +262,9 @@ fn a_run_that_ends_in_a_panic_is_not_judged_by_its_end() {
         scenario.expect.iter().map(|it| opened.judge.ruling(&it.claim, opened.session.end())).collect();
 
     assert_eq!((rulings[0].0, rulings[1].0), (Ruling::Held, Ruling::Broken));
-    for (ruling, verdict) in &rulings[2..] {
+    assert_eq!(rulings[0].1.text, "until the error: each n: n.heard <= 9 from 0.000 on");
+    assert!(rulings[2].1.holds && rulings[2].1.text.starts_with("until the error: "), "{}", rulings[2].1.text);
+    for (ruling, verdict) in &rulings[3..] {
         assert_eq!(*ruling, Ruling::Undecided, "{}", verdict.text);
         assert!(
             verdict.text.ends_with("the run ends early, with an error in the protocol's code"),
