@@ -28,8 +28,8 @@ impl Judge {
         depends_on_the_end.then(|| REASON.to_owned())
     }
 
-    /// Replaces the finding on a claim, if an error has ended the run and later events could have changed the finding. A claim about
-    /// each moment still holds, and says for how long.
+    /// Replaces the finding on a claim, if an error has ended the run and later events could have changed the finding.
+    /// If `Holds` or `Always` was true in every step so far, it stays held, and its text begins with "until the error".
     pub(super) fn unless_code_failed(&self, claim: &Claim, finding: Finding) -> Finding {
         let is_final =
             matches!(finding.miss, Some(Miss::Late(_) | Miss::OtherValue | Miss::Failed | Miss::Succeeded));
@@ -51,7 +51,7 @@ impl Judge {
                 Claim::Always(invariant) => invariant.that.to_string(),
                 _ => return finding,
             },
-            // A property has its own excuse. In all other cases, `Not` has that of the claim inside it.
+            // `excuse_after_code_failure` has dealt with properties, and `Not` takes the finding of the claim inside it.
             Claim::Holds(_) | Claim::Violated(_) | Claim::Not(_) | Claim::Always(_) => return finding,
             Claim::Eventually { that, .. } => tell_state(self, that),
             Claim::AtLeast(measure, _) | Claim::AtMost(measure, _) => measure.words().to_owned(),

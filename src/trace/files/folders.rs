@@ -112,8 +112,8 @@ pub fn user_folder(variable: &str, below_home: &str) -> Option<PathBuf> {
     Some(base.join("pessimist"))
 }
 
-/// Creates a folder that other users cannot read, and its parents. Like [`write_with_folders`](super::write_with_folders), it does
-/// nothing once a signal has begun to remove the temporary folders.
+/// Creates a folder that other users cannot read, and its parents. If a signal has begun to remove the temporary folders, this
+/// waits until the process ends, and creates nothing. [`write_with_folders`](super::write_with_folders) gives the reason.
 pub fn create_private_folder(path: &Path) -> io::Result<()> {
     let _all = temporaries();
     private_folder().recursive(true).create(path)
