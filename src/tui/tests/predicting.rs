@@ -115,3 +115,11 @@ fn a_question_waits_while_the_user_looks_first() {
     keys(&mut model, "\n");
     assert!(matches!(model.mode, Mode::Question(_)));
 }
+
+#[test]
+fn a_hidden_answer_is_not_the_end_of_the_run() {
+    let mut model = runs::lesson("start/no-shared-now", None);
+    keys(&mut model, "\n1\u{1b}\u{1b}→→→");
+    let frame = frame(&model);
+    assert!(frame.contains("The answer is still hidden") && !frame.contains("The run ends here"), "{frame}");
+}

@@ -70,12 +70,13 @@ pub fn short_name(cluster: &Cluster, name: &str, room: usize) -> String {
     Some(end).filter(is_own).or_else(middle).unwrap_or(end).to_owned()
 }
 
-/// Draws the line below the last row: a waiting question, or the reason why the run ends.
+/// Draws the line below the last row: a waiting question, a hidden answer, or the reason why the run ends.
 fn ending(canvas: &mut Canvas<'_>, model: &Model, scene: &Scene) {
     let y = scene.layout.space.y + scene.rows.len() as u16;
     let text = match (model.quiz.waiting(), model.show.session.over()) {
         _ if !model.knows_time() || model.has_logged_times() => "The log ends here.",
         (Some(_), _) => "? A question waits here: press → to see it.",
+        _ if model.limit() < model.events() => "? The answer is still hidden: press → to go on.",
         _ if model.show.session.panic().is_some() => "The run ends here: the protocol's code has failed.",
         (None, StopReason::Until) => "The run ends here: its time is up.",
         (None, StopReason::Quiet) => "The run ends here: nothing more can happen.",
