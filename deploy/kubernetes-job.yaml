@@ -24,7 +24,7 @@ spec:
         fsGroup: 65534
       containers:
         - name: sweep
-          image: registry.example/pessimist:0.8.0
+          image: registry.example/pessimist:0.9.0
           command: ["/bin/sh", "-c"]
           args:
             - |
