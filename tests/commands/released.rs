@@ -172,7 +172,7 @@ fn damaged_traces_are_refused_with_their_line() {
 }
 
 /// Traces of the later releases, with the number of their events and their digests.
-const LATER_TRACES: [(&str, usize, &str); 18] = [
+const LATER_TRACES: [(&str, usize, &str); 21] = [
     ("d37e9f8a/traces/local-first-plane", 75, "fc59c78c5b777b5d"),
     ("d37e9f8a/traces/log-truncation", 279, "c11b959492b18a80"),
     ("d37e9f8a/traces/raft-paxos", 71, "32b65df331993dfb"),
@@ -191,6 +191,9 @@ const LATER_TRACES: [(&str, usize, &str); 18] = [
     ("4164a58f/traces/lease", 71, "e4d3a5ce49f35fe8"),
     ("4164a58f/traces/members", 455, "9fd4c00a15919460"),
     ("4164a58f/traces/raft-lease", 205, "5e3cf5d07c696fed"),
+    ("7f031d1e/traces/lease", 202, "de80f7343d0b4c32"),
+    ("7f031d1e/traces/members", 247, "57f22dc56d9f0218"),
+    ("7f031d1e/traces/python", 19, "eeaacb82c1048d0e"),
 ];
 
 #[test]

@@ -23,7 +23,7 @@ fn runs_with_its_own_library(language: &str, releases: &[&str]) {
 #[test]
 fn programs_in_python_keep_their_digests() {
     pessimist_testing::needs_python!();
-    runs_with_its_own_library("python", &["902e2c5a", "1f3d7a72", "1507f5c2", "d8c6480b", "5d69c6e8"]);
+    runs_with_its_own_library("python", &["902e2c5a", "1f3d7a72", "1507f5c2", "d8c6480b", "5d69c6e8", "7f031d1e"]);
 }
 
 #[test]
@@ -124,9 +124,9 @@ fn inherited_tests_and_extensions_keep_their_marks() {
     assert!(!folder.0.join("marks/kept").exists(), "the stored files count as edited");
 }
 
-/// Returns the samples of `5d69c6e8`. Its ring, its assignment and its class are those of `d8c6480b`, with a newer library.
-fn samples_with_a_fault_model(test: &str) -> Folder {
-    let folder = samples("5d69c6e8", test);
+/// Returns the samples of a release whose ring, assignment and class are those of `d8c6480b`, with a newer library.
+fn samples_with_an_earlier_class(release: &str, test: &str) -> Folder {
+    let folder = samples(release, test);
     let earlier = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/released/d8c6480b");
     for part in ["ring/buggy", "ring/fixed", "locks", "class"] {
         pessimist_testing::copy_folder(&earlier.join(part), &folder.0.join(part));
@@ -141,7 +141,7 @@ fn samples_with_a_fault_model(test: &str) -> Folder {
 #[test]
 #[ignore = "takes seconds"]
 fn a_fault_model_and_a_figure_of_moments_keep_their_results() {
-    let folder = samples_with_a_fault_model("ring");
+    let folder = samples_with_an_earlier_class("5d69c6e8", "ring");
 
     let regression_test = "ring/scenarios/with-model.ron";
     assert_has(&folder.expect(1, &["run", regression_test, "--program", "ring/buggy"]), &["have a token"]);
@@ -154,13 +154,28 @@ fn a_fault_model_and_a_figure_of_moments_keep_their_results() {
 #[test]
 #[ignore = "takes seconds"]
 fn a_replay_keeps_its_failure_and_a_worksheet_its_grades() {
-    let folder = samples_with_a_fault_model("marks");
+    let folder = samples_with_an_earlier_class("5d69c6e8", "marks");
 
     let replay = "marks/replays/slip/2-fenced-lock-scenarios-restart.ron";
     assert_has(&folder.expect(1, &["run", replay, "--program", "marks/replays/slip"]), &["MutualExclusion"]);
 
     let grade = "grade class/slip --assignment ./locks --secret a-secret-for-this-sample --roster students.csv --reports marks";
     folder.expect(0, &Vec::from_iter(grade.split(' ')));
+    assert_has(&folder.read("marks/moodle.csv"), &["Participant 11,Right,100", "Participant 12,Slip,40"]);
+    assert!(!folder.0.join("marks/kept").exists(), "the stored files count as edited");
+}
+
+#[test]
+#[ignore = "takes seconds"]
+fn a_regrading_uses_the_stored_secret() {
+    let folder = samples_with_an_earlier_class("7f031d1e", "marks");
+    folder.write("students.csv", &super::read("tests/released/5d69c6e8/students.csv"));
+    let secret = folder.read("marks/secret.txt");
+
+    let grade = "grade class/slip --assignment ./locks --roster students.csv --reports marks";
+    folder.expect(0, &Vec::from_iter(grade.split(' ')));
+    assert_eq!(folder.read("marks/secret.txt"), secret);
+    assert_has(&folder.read("marks/replays.txt"), &["seed 357429996578"]);
     assert_has(&folder.read("marks/moodle.csv"), &["Participant 11,Right,100", "Participant 12,Slip,40"]);
     assert!(!folder.0.join("marks/kept").exists(), "the stored files count as edited");
 }
