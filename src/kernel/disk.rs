@@ -126,6 +126,8 @@ type Held<N> = (Effect<N>, EventId);
 pub struct ProcessDisk<N: Node> {
     pub storage: Storage<N::Disk, SyncId, Held<N>>,
     pub mode: DiskMode,
+    /// Whether it has lost the content with which the run began.
+    pub was_wiped: bool,
     next_token: u32,
     /// The numbers of the syncs that wait because the disk is full.
     stalled: Vec<u32>,
@@ -145,6 +147,7 @@ impl<N: Node> ProcessDisk<N> {
         ProcessDisk {
             storage,
             mode: plan.mode,
+            was_wiped: false,
             next_token: 0,
             stalled: Vec::new(),
             survive: None,

@@ -394,10 +394,11 @@ impl<N: Node> World<N> {
         let World { processes, scratch, progress, locating, events, environment, clock_reads, calls, .. } = self;
         let Environment { plan, wiring, now, .. } = environment;
         let process = &mut processes[node.index()];
-        let reading = match &plan.schedule {
+        let mut reading = match &plan.schedule {
             None => process.clock.read(*now),
             Some(schedule) => progress.clock(plan, node, schedule.tick),
         };
+        reading.was_wiped = process.disk.was_wiped;
         let (key, now, mut asked) = (wiring.choice_keys[node.index()], now.0, 0);
         let mut noted = calls.as_ref().map(|_| Vec::new());
         let mut choose = |bound: u32| {

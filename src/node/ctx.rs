@@ -59,7 +59,7 @@ impl<N: Node> Effect<N> {
     }
 }
 
-/// The reading of a node's own clock.
+/// The reading of a node's own clock, and the history of its machine.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct ClockReading {
     /// The time of day. It may be wrong.
@@ -70,6 +70,8 @@ pub struct ClockReading {
     pub uptime: LocalSpan,
     /// Whether this machine has started after the beginning of the run. Protocols cannot read this.
     pub has_started_later: bool,
+    /// Whether this machine's disk has been wiped. Protocols cannot read this.
+    pub was_wiped: bool,
 }
 
 /// The connection between a handler and the world around its node.
@@ -325,6 +327,12 @@ pub fn in_run<N: Node>(ctx: Ctx<'_, N>) -> Ctx<'_, N> {
 /// restart only from its disk.
 pub fn has_started_later<N: Node>(ctx: &Ctx<'_, N>) -> bool {
     ctx.clock.has_started_later
+}
+
+/// Returns whether a node's disk has been wiped. This is only for settings that say what a disk has at the start of a run, such as a given
+/// log. A node writes that to its empty disk when it boots, and must not do so if the disk is empty because it was wiped.
+pub fn was_wiped<N: Node>(ctx: &Ctx<'_, N>) -> bool {
+    ctx.clock.was_wiped
 }
 
 /// Makes a context note the line of each request.

@@ -90,7 +90,13 @@ impl Clock {
     #[inline]
     pub fn read(&self, now: SimTime) -> ClockReading {
         let has_started_later = self.booted > LocalSpan::ZERO;
-        ClockReading { wall: self.wall(now), error: self.claimed(now), uptime: self.uptime(now), has_started_later }
+        ClockReading {
+            wall: self.wall(now),
+            error: self.claimed(now),
+            uptime: self.uptime(now),
+            has_started_later,
+            ..ClockReading::default()
+        }
     }
 
     /// Returns the first nanosecond of true time at which the monotonic time has reached `deadline`. Never returns a time before `now`.

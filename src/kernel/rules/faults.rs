@@ -139,7 +139,11 @@ impl<N: Node> World<N> {
             Fault::Resume(node) => self.resume_process(node),
             Fault::Slow(node, span) => self.processes[node.index()].service = span,
             Fault::Expire(node, ref kind) => self.expire(node, kind, sink),
-            Fault::Wipe(node) => self.processes[node.index()].disk.storage.wipe(N::blank_disk(&self.config)),
+            Fault::Wipe(node) => {
+                let disk = &mut self.processes[node.index()].disk;
+                disk.storage.wipe(N::blank_disk(&self.config));
+                disk.was_wiped = true;
+            }
             Fault::Disk(node, mode) => self.change_disk(node, mode),
             Fault::Clock(node, change) => {
                 if self.processes[node.index()].clock.change(change, self.environment.now) {

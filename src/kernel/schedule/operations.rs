@@ -75,6 +75,7 @@ impl Plan {
             error: planned.error,
             uptime: span_of(ticks - at_boot),
             has_started_later: at_boot > 0,
+            ..ClockReading::default()
         }
     }
 }

@@ -151,7 +151,7 @@ impl Node for LongestChain {
         let Kept { chain, secret, confirmed } = disk.clone();
         let mut node = LongestChain { config: config.clone(), is_merchant, chain, secret, confirmed };
 
-        if attacks && *disk == Kept::default() {
+        if attacks && *disk == Kept::default() && !pessimist_node::was_wiped(ctx) {
             node.secret = Some(vec![ctx.me()]);
             ctx.observe(Fact::note("starts with a secret block 1"));
         }

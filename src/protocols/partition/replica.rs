@@ -73,11 +73,12 @@ node_value! {
 }
 
 impl Replica {
-    /// Reads the disk. An empty one gets the initial log from the scenario, if there is one for this broker.
+    /// Reads the disk. An empty one gets this broker's initial log from the scenario, unless it was wiped.
     pub fn restore(ctx: &mut Ctx, config: &Config, disk: &Kept) -> Self {
         let mut replica = Replica { disk: disk.clone(), applied: 0 };
         if let Some(epochs) = config.logs.get(ctx.cluster().name(ctx.me()))
             && *disk == Kept::default()
+            && !pessimist_node::was_wiped(ctx)
         {
             replica.write(ctx, Write::Append(epochs.iter().map(|epoch| Record::left_by(*epoch)).collect()));
             ctx.sync();

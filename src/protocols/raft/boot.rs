@@ -8,7 +8,7 @@ use super::members::Members;
 use super::replica::{Follower, Leader, Progress, Replica, Role, Volatile};
 use super::storage::{Persistent, Write};
 use super::{Ctx, Timer};
-use pessimist_node::{Fact, rule};
+use pessimist_node::{Fact, rule, was_wiped};
 use std::collections::VecDeque;
 use std::sync::Arc;
 
@@ -28,7 +28,8 @@ impl Replica {
             unsynced: false,
         };
 
-        let is_first_start = *disk == Persistent::default();
+        // A crash before the given log is synced leaves the disk empty too. The others count on that log, so it is written again.
+        let is_first_start = *disk == Persistent::default() && !was_wiped(ctx);
         if is_first_start {
             replica.take_given_log(ctx);
         }

@@ -25,7 +25,7 @@ pub struct Config {
     pub max_batch: usize,
     /// Initial logs, by the name of the replica: the terms of the entries on its disk when it first starts. The
     /// replica's current term is then the highest term in any of these logs, because the leader of that term asked
-    /// every server for a vote. Useful for situations such as the paper's Figure 7.
+    /// every server for a vote. Useful for situations such as the paper's Figure 7. A wiped disk does not get its log again.
     pub logs: BTreeMap<String, Vec<u64>>,
     /// The way in which a leader answers reads.
     pub read: ReadMode,
@@ -35,7 +35,7 @@ pub struct Config {
     /// until somebody adds them. Without this setting, all servers are members for ever.
     pub members: Option<Vec<String>>,
     /// The server that leads from the start, in term 1, with a log of one committed entry on every member. This saves a
-    /// search the first election.
+    /// search the first election. A wiped disk does not get that entry again, and its server starts as a follower.
     pub leader: Option<String>,
     /// Lets leaders answer reads by lease (dissertation §6.4.1). `drift` is the largest drift of a clock in millionths, so 50000 is 5 %.
     /// It needs `check_quorum` or `pre_vote`.

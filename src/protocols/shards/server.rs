@@ -26,12 +26,12 @@ node_value! {
 }
 
 impl Server {
-    /// A server that has never run has the shards that the first map gives it.
+    /// A server that has never run has the shards that the first map gives it. A wiped one has none, because they may have moved since.
     pub fn boot(ctx: &mut Ctx, config: &Config, disk: &Kept) -> Self {
         let config_copy = Arc::new(config.clone());
         let entries = disk.entries.clone();
         let mut server = Server { config: config_copy, entries, copying: SortedMap::new(), memory: None };
-        if disk.entries.is_empty() {
+        if disk.entries.is_empty() && !pessimist_node::was_wiped(ctx) {
             let first = first_entries(ctx, config);
             server.save(ctx, first);
             ctx.sync();

@@ -98,7 +98,11 @@ impl Database {
         };
         let (is_new, last) = (database.kept.epoch == 0, database.kept.last().index);
         if is_new {
-            let primary = database.config.first_primary(ctx.cluster());
+            let mut primary = database.config.first_primary(ctx.cluster());
+            // Without its log, the first primary would give other entries the same epoch and indexes.
+            if primary == Some(ctx.me()) && pessimist_node::was_wiped(ctx) {
+                primary = None;
+            }
             database.write(ctx, Write::Reign { epoch: 1, primary });
             ctx.sync();
         }
