@@ -34,6 +34,8 @@ node_value! {
         Call(Call),
         /// The members from this entry on (§6), and the request that has caused the entry.
         Configuration(Configuration, Call),
+        /// A request that the creator of this entry should lead. It has succeeded (dissertation §3.10).
+        Transfer(Call),
     }
 
     /// A client's request.
@@ -62,7 +64,7 @@ impl Command {
     pub fn call(&self) -> Option<&Call> {
         match &self.action {
             Action::NoOp(_) => None,
-            Action::Call(call) | Action::Configuration(_, call) => Some(call),
+            Action::Call(call) | Action::Configuration(_, call) | Action::Transfer(call) => Some(call),
         }
     }
 
@@ -70,7 +72,7 @@ impl Command {
     pub fn configuration(&self) -> Option<&Configuration> {
         match &self.action {
             Action::Configuration(configuration, _) => Some(configuration),
-            Action::NoOp(_) | Action::Call(_) => None,
+            Action::NoOp(_) | Action::Call(_) | Action::Transfer(_) => None,
         }
     }
 

@@ -46,6 +46,7 @@ impl Machine {
         match command.action() {
             Action::NoOp(_) => None,
             Action::Call(call) => self.execute_once(call, |values| values.execute(&call.op)),
+            Action::Transfer(call) => self.execute_once(call, |_| DONE),
             // In the joint phase, the change is only half done.
             Action::Configuration(Configuration { former: Some(_), .. }, _) => None,
             // The members are stored even if the client has given up on its request, because every server uses them.

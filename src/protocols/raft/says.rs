@@ -56,7 +56,7 @@ fn entries(request: &AppendEntries, cluster: &Cluster) -> String {
 fn command(command: &Command, cluster: &Cluster) -> String {
     match command.action() {
         Action::NoOp(_) => "no-op".to_owned(),
-        Action::Call(call) => call.op.to_string(),
+        Action::Call(call) | Action::Transfer(call) => call.op.to_string(),
         Action::Configuration(configuration, _) => format!("members {}", configuration.in_words(cluster)),
     }
 }
