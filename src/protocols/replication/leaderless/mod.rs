@@ -52,7 +52,7 @@
 //!    asked yet. The answer of this stand-in counts towards W or R.
 //! 2. **Hint.** A stand-in syncs the write together with a hint: the name of the owner for which it is meant.
 //! 3. **Hand off.** The stand-in sends the write to that owner again and again. When the owner has confirmed it, the
-//!    stand-in deletes its copy.
+//!    stand-in deletes its copy. If it has an older value of the key for another owner, it first replaces that by the copy.
 //!
 //! *Assumes:* replicas may crash and restart, and keep what they have synced. Partitions heal eventually. For progress,
 //! a client can reach any W replicas to store a value, and any R to ask for values or versions.

@@ -221,13 +221,22 @@ impl Replica {
     }
 
     fn on_handed_off(&mut self, ctx: &mut Ctx<Leaderless>, owner: NodeId, key: Key, handed: u64) {
-        if self.kept.slot(Some(owner), &key).is_some_and(|held| digest(held) == handed) {
-            rule!(ctx, SLOPPY "3. Hand off": "deletes its copy of {key}, because {owner} has confirmed it",
-                key, owner);
-            self.replace(ctx, Write { hint: Some(owner), key, held: None });
-        } else {
-            rule!(ctx, SLOPPY "3. Hand off" Routine: "deletes nothing, because it no longer has the confirmed copy");
+        let Some(copy) = self.kept.slot(Some(owner), &key).filter(|held| digest(held) == handed).cloned() else {
+            return rule!(ctx, SLOPPY "3. Hand off" Routine:
+                "deletes nothing, because it no longer has the confirmed copy");
+        };
+        rule!(ctx, SLOPPY "3. Hand off": "deletes its copy of {key}, because {owner} has confirmed it", key, owner);
+
+        // It may also keep an older value of the key, for another owner or from a read repair. Without this merge, readers
+        // would get that value again.
+        let slots: Vec<Option<NodeId>> = self.kept.hints.keys().copied().map(Some).chain([None]).collect();
+        for hint in slots {
+            if self.kept.slot(hint, &key).is_some() {
+                let merge = self.merge(hint, &key, &copy);
+                self.store(ctx, merge);
+            }
         }
+        self.replace(ctx, Write { hint: Some(owner), key, held: None });
     }
 
     /// §4.7: sends a randomly chosen replica the root hashes of the trees that both share.
