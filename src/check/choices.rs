@@ -45,7 +45,11 @@ pub const CHOICES: &[(&[Property], &str)] = &[
         updates, same state\", see StrongConvergence.",
     ),
     (&[WritesKept], "One node that holds the value at the end is enough, even a crashed one."),
-    (&[NoResurrection], "The newer write must be acknowledged. Values that a node finds at a boot do not count."),
+    (
+        &[NoResurrection],
+        "The newer write must be acknowledged. Values that a node finds at a boot do not count. A node that \
+        is no owner of the key starts afresh when it holds nothing.",
+    ),
     (
         BROADCASTS,
         "Each broadcast is a message, even if its value repeats. Deliveries survive a restart, but not Wipe. After a restart a node may \

@@ -101,7 +101,13 @@ pub struct History {
     lasting: Vec<usize>,
     /// For each node, the moments at which it booted (`true`) and crashed (`false`).
     uptimes: CopyOnWrite<Vec<Vec<(Moment, bool)>>>,
-    /// For each group, the periods during which all of its running nodes had applied the same operations.
+    /// The moments at which nodes joined (`true`) and left (`false`) the members of a log. Without facts, all nodes are members.
+    pub(super) member_changes: Log<(Moment, NodeId, bool)>,
+    /// The nodes that are no members now.
+    outsiders: CopyOnWrite<SortedSet<NodeId>>,
+    /// All lists of members that a node has declared.
+    pub(super) member_lists: CopyOnWrite<SortedSet<Arc<[NodeId]>>>,
+    /// For each group, the periods during which all of its running members had applied the same operations.
     pub(super) converged_spans: Vec<Log<(Moment, Option<Moment>)>>,
     /// For each group, whether one of its nodes has applied anything.
     pub(super) applies: Vec<bool>,
@@ -149,6 +155,9 @@ impl History {
             faults: CopyOnWrite::default(),
             lasting: Vec::new(),
             uptimes: vec![Vec::new(); cluster.len()].into(),
+            member_changes: Log::new(),
+            outsiders: CopyOnWrite::default(),
+            member_lists: CopyOnWrite::default(),
             converged_spans: vec![Log::new(); cluster.groups().len()],
             applies: vec![false; cluster.groups().len()],
             undone: CopyOnWrite::default(),
@@ -219,6 +228,23 @@ impl History {
         let changes = &self.uptimes[node.index()];
         let before = changes.partition_point(|(moment, _)| moment.event < event);
         before.checked_sub(1).is_some_and(|last| changes[last].1)
+    }
+
+    /// Returns whether a node is a member of its group's log. A server that was removed, or is not added yet, is no replica.
+    pub(super) fn is_member(&self, node: NodeId) -> bool {
+        !self.outsiders.contains(&node)
+    }
+
+    pub(super) fn set_member(&mut self, at: Moment, node: NodeId, is_member: bool) {
+        if self.is_member(node) == is_member {
+            return;
+        }
+        self.member_changes.push((at, node, is_member));
+        if is_member {
+            self.outsiders.remove(&node);
+        } else {
+            self.outsiders.insert(node);
+        }
     }
 
     /// Returns the moments at which a node booted (`true`) and crashed (`false`).

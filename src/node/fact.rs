@@ -457,7 +457,7 @@ pub fn describe_fact(fact: &Fact, who: &str, run: &Wording<'_>) -> Sentence {
     }
 }
 
-/// The key of [`Fact::Owners`] for the members of a replicated log. Stories count votes by it.
+/// The key of [`Fact::Owners`] for the members of a replicated log. Stories count votes by it, and checks compare only these replicas.
 pub const THE_LOG: &str = "the log";
 
 /// The effect of a change on a member's right to make changes.

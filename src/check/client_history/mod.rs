@@ -37,7 +37,7 @@ pub use shown::Breach;
 pub(super) use shown::{KnownWrites, Shown};
 
 use super::history::{Ending, History, Moment, OperationHistory};
-use pessimist_node::{Cluster, EventId, NodeId, Op, SimTime};
+use pessimist_node::{Cluster, Datum, EventId, NodeId, Op, SimTime};
 use pessimist_trace::called;
 use std::sync::Arc;
 
@@ -105,12 +105,12 @@ impl Call {
 
 /// Returns the calls of a run, in the order in which they began.
 pub fn of_run(history: &History, cluster: &Cluster) -> Vec<Call> {
-    with_clients(history, cluster.ids().map(|id| cluster.name(id).into()).collect())
+    with_clients(history, cluster, cluster.ids().map(|id| cluster.name(id).into()).collect())
 }
 
 /// Returns the calls of a run with the nouns that sentences have for their clients. No two nodes have the same noun.
 pub(crate) fn with_nouns(history: &History, cluster: &Cluster) -> Vec<Call> {
-    with_clients(history, cluster.ids().map(|id| called(cluster, id).into()).collect())
+    with_clients(history, cluster, cluster.ids().map(|id| called(cluster, id).into()).collect())
 }
 
 /// Returns the client of a call of [`with_nouns`].
@@ -118,6 +118,31 @@ pub(crate) fn client_of(call: &Call, cluster: &Cluster) -> NodeId {
     cluster.ids().find(|id| called(cluster, *id) == &*call.client).expect("a client is a node of the run")
 }
 
-fn with_clients(history: &History, names: Vec<Arc<str>>) -> Vec<Call> {
-    history.operations().map(|operation| Call::of_run(operation, names[operation.client.index()].clone())).collect()
+fn with_clients(history: &History, cluster: &Cluster, names: Vec<Arc<str>>) -> Vec<Call> {
+    let mut calls = Vec::new();
+    for operation in history.operations() {
+        let mut call = Call::of_run(operation, names[operation.client.index()].clone());
+        // The members change by tasks, whose meaning no model of a store knows. So a read of them is a task too.
+        if let Op::Get(key) = &operation.op
+            && reads_members(history, cluster, operation)
+        {
+            call.op = Op::Do("get".into(), Datum::Text(key.to_string().into()));
+        }
+        calls.push(call);
+    }
+    calls
+}
+
+/// Returns whether a read has returned members that a node has declared, from a key that no client has written.
+fn reads_members(history: &History, cluster: &Cluster, read: &OperationHistory) -> bool {
+    let Ending::Ok(Datum::List(names)) = &read.ending else { return false };
+    let is_declared = history.member_lists.iter().any(|members| {
+        members.iter().map(|member| Datum::Text(cluster.name(*member).into())).eq(names.iter().cloned())
+    });
+    if !is_declared {
+        return false;
+    }
+
+    let mut same_key = history.operations().filter(|other| other.op.key() == read.op.key());
+    same_key.all(|other| other.op.is_read() || other.ending == Ending::Failed)
 }

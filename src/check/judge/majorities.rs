@@ -2,7 +2,8 @@
 //! heard from a majority (Raft, §5.2).
 //!
 //! The majority is one of the members, if the nodes declare them. Otherwise it is one of the nodes to which the candidate has written. This
-//! is no property, because other leaders are appointed, or win by their names.
+//! is no property, because other leaders are appointed, or win by their names. A scenario can appoint a leader for a term that is already
+//! on the disks when the run begins. That election lies before the run, so it is not checked.
 
 use super::Judge;
 use pessimist_node::{Cluster, EventId, FactKind, NodeId};
@@ -48,6 +49,8 @@ pub struct Majorities {
     contacts: Vec<Contact>,
     /// For each node: the event whose handler began its last candidacy.
     candidacies: Vec<Option<EventId>>,
+    /// The term that was on the disks when the run began.
+    given_term: Option<u64>,
     unelected: Option<UnelectedLeader>,
 }
 
@@ -58,6 +61,7 @@ impl Majorities {
             members: Members::Undeclared,
             contacts: vec![Contact::default(); pairs],
             candidacies: vec![None; nodes],
+            given_term: None,
             unelected: None,
         }
     }
@@ -86,6 +90,11 @@ impl Majorities {
         self.candidacies[node.index()] = handler;
     }
 
+    /// Records a term that a node has found on its disk, before any other fact has named a term.
+    pub fn found_first_term(&mut self, term: u64) {
+        self.given_term = Some(term);
+    }
+
     pub fn declared_members(&mut self, nodes: &[NodeId]) {
         self.members = match &self.members {
             Members::Undeclared => Members::Fixed(nodes.to_vec()),
@@ -95,6 +104,10 @@ impl Majorities {
     }
 
     pub fn became_leader(&mut self, cluster: &Cluster, node: NodeId, term: u64, event: EventId) {
+        if self.given_term == Some(term) && self.candidacies[node.index()].is_none() {
+            return;
+        }
+
         let voters = match &self.members {
             Members::Undeclared => cluster.group_of(node).members.to_vec(),
             Members::Fixed(members) => members.clone(),

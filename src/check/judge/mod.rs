@@ -361,6 +361,9 @@ impl Judge {
             Fact::Recovered { index, term } => {
                 self.raft.recovered(&mut context, index);
                 self.raft.model(node).former = None;
+                if term > 0 && self.history.terms.is_empty() {
+                    self.majorities.found_first_term(term);
+                }
                 self.history.terms.insert(term);
 
                 // With a log, the index counts its entries.
@@ -401,6 +404,7 @@ impl Judge {
             }
             Fact::Owners { ref key, ref nodes } => {
                 if **key == *THE_LOG {
+                    self.raft.declared_members(&mut context, nodes);
                     self.majorities.declared_members(nodes);
                 }
                 self.writes.owners.insert(key.clone(), nodes.clone());

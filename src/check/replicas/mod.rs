@@ -3,12 +3,14 @@
 //! - *Convergence* (Shapiro and others, 2011): at the end of a run all running owners of a key hold the same values of it.
 //!   Messages that are still on the way are no excuse. The owners of a key are the declared ones
 //!   ([`Fact::Owners`](pessimist_node::Fact)), or otherwise all nodes of each group in which some node declares what it stores.
-//!   A node that never received the key is an owner too, because this check must find such nodes.
+//!   A node that never received the key is an owner too, because this check must find such nodes. A server that is not
+//!   among the declared members of its group's log owns nothing.
 //! - *NoResurrection*: a replica stores a value again that it had replaced or deleted, although a newer write or deletion of
 //!   the key is acknowledged. "Newer" means that it began after the value's own write had taken effect, and before the
 //!   replica dropped the value. Values that a replica finds on its disk when it boots do not count, because it had not
 //!   dropped them. A read that returns an old value is only stale. A value also comes back if the nodes that acknowledged
-//!   the newer write lose it.
+//!   the newer write lose it. A node that is no owner keeps a key only for a while. Once it holds nothing, it starts afresh,
+//!   because it cannot tell that a late copy of a write is old.
 
 mod divergence;
 mod durable;
@@ -98,12 +100,13 @@ impl Judge {
     /// Iterates over the nodes of a group that are supposed to hold a key.
     pub(crate) fn owners(&self, group: usize, key: &Key) -> impl Iterator<Item = NodeId> {
         let owners = self.writes.owners.get(key);
-        let is_owner = move |node: &NodeId| owners.is_none_or(|owners| owners.contains(node));
+        let is_owner =
+            move |node: &NodeId| self.history.is_member(*node) && owners.is_none_or(|owners| owners.contains(node));
         self.cluster.groups()[group].members.iter().copied().filter(is_owner)
     }
 
     fn runs(&self, node: &NodeId) -> bool {
-        self.raft.models[node.index()].runs
+        self.raft.is_running_member(*node, &self.history)
     }
 
     /// Checks *Convergence* for nodes that also declare what they apply. They do not declare the lists that they store, so
@@ -183,6 +186,11 @@ impl Judge {
                 returns.extend(newer.map(|newer| Return { at: *at, node: *node, given_up, write, newer }));
             }
             gone.extend(before.iter().filter(|value| !values.contains(value)).map(|value| (value, *at)));
+
+            let is_stand_in = self.writes.owners.get(key).is_some_and(|owners| !owners.contains(node));
+            if is_stand_in && values.is_empty() {
+                gone.clear();
+            }
         }
         returns
     }

@@ -22,6 +22,7 @@
 //! c1 puts #0 7           c1 replaces #1 1 2     n1 holds 1 2           # values that a writer had seen; siblings that a node holds
 //! c1 puts #0 7           c1 overwrites #1 1 2   # the same, but the write also replaces all finished ones
 //! c1 owners n1 n2        the nodes that are supposed to hold x
+//! n1 members n1 n2       the members of the log
 //! n1 deposits 100        n1 records 90          n2 found 10 n1         money in transit from n1
 //! n1 makes 8 after 6 7   n1 makes 8 removes n2  n1 makes 8 adds n2     # a change, perhaps of rights, and perhaps with its past
 //! n1 founds              n2 shows 8             n2 hides 8
@@ -90,7 +91,7 @@ pub fn tell_all(sink: &mut impl Sink<Toy>, history: &str) {
 
 /// Parses a value that a client writes or reads: a number, or `[]`.
 fn datum(word: &str) -> Option<Datum> {
-    if word == "[]" { Some(Datum::List([].into())) } else { word.parse().ok().map(Datum::Int) }
+    if word.starts_with('[') { Some(from_json(&word.parse().ok()?)) } else { word.parse().ok().map(Datum::Int) }
 }
 
 fn from_json(json: &Json) -> Datum {
@@ -196,6 +197,10 @@ fn tell(sink: &mut impl Sink<Toy>, number: u32, time: SimTime, line: &str) {
             Fact::Stamped { stamp, bound: None, operation: None }
         }
         "owners" => Fact::Owners { key: "x".into(), nodes: words[2..].iter().map(|word| node(word)).collect() },
+        "members" => Fact::Owners {
+            key: pessimist_node::THE_LOG.into(),
+            nodes: words[2..].iter().map(|word| node(word)).collect(),
+        },
         "deposits" => Fact::Deposited { amount: words[2].parse().unwrap() },
         "records" => Fact::Recorded { amount: words[2].parse().unwrap() },
         "found" => Fact::ChannelRecorded { from: node(words[3]), amount: words[2].parse().unwrap() },

@@ -156,6 +156,33 @@ fn converged() {
 }
 
 #[test]
+fn only_the_members_of_the_latest_leader_are_replicas() {
+    let applied = "c1 puts #0 w \n n1 applies 1 a #0 \n n2 applies 1 a #0";
+    let cases = [
+        ("n1 leads 1 \n n1 members n1 n2", true),
+        ("n1 leads 1 \n n1 members n1 n2 \n n3 members n1 n2 n3", true),
+        ("n1 leads 1 \n n1 members n1 n2 \n n1 members n1 n2 n3", false),
+        ("n1 members n1 n2 n3 \n n1 leads 1 \n n2 members n1 n2", false),
+        ("n2 members n1 n2 n3 \n n1 leads 1 \n n2 leads 2 \n n1 members n1 n2", false),
+    ];
+    for (members, holds) in cases {
+        for state in [State::Converged, State::AllHave("w".to_owned())] {
+            assert_eq!(says(&format!("{members} \n {applied}"), eventually(state, None, None)).0, holds, "{members}");
+        }
+    }
+}
+
+#[test]
+fn only_a_leader_of_a_given_term_needs_no_majority() {
+    let is_unelected =
+        |history: &str| crate::unelected_leader(&judge(&format!("{history} \n n3 votes 5 n3"))).is_some();
+    assert!(!is_unelected("n2 recovers 1 1 \n n1 recovers 1 1 \n n1 leads 1"));
+    assert!(is_unelected("n1 leads 1"));
+    assert!(is_unelected("n1 recovers 1 1 \n n1 leads 2"));
+    assert!(is_unelected("n2 stands 1 \n n1 crashes \n n1 boots \n n1 recovers 0 1 \n n1 leads 1"));
+}
+
+#[test]
 fn notes_are_found_by_their_words() {
     let noted = |words: &str| Claim::Noted(words.to_owned());
     assert_eq!(says("n1 notes it is late", noted("late")), yes("noted: it is late"));

@@ -23,6 +23,15 @@ fn idle(property: Property, history: &str) {
 const TWO: &str = "c1 puts #0 1 \n c1 ok #0 \n c2 puts #1 2 \n c2 ok #1 \n";
 
 #[test]
+fn a_read_may_return_declared_members_from_a_key_that_no_client_writes() {
+    let is_broken =
+        |history: &str| judge(&format!("n1 members n1 n2 \n {history}")).violation(Linearizable).is_some();
+    assert!(!is_broken("c1 gets #0 \n c1 ok #0 [\"n1\",\"n2\"]"));
+    assert!(is_broken("c1 gets #0 \n c1 ok #0 [\"n1\",\"n3\"]"));
+    assert!(is_broken("c1 puts #0 1 \n c1 ok #0 \n c1 gets #1 \n c1 ok #1 [\"n1\",\"n2\"]"));
+}
+
+#[test]
 fn session_guarantees_are_judged_from_the_calls_of_a_run() {
     let back = broken(MonotonicReads, &format!("{TWO} c1 gets #2 \n c1 ok #2 2 \n c1 gets #3 \n c1 ok #3 1"));
     assert_eq!(back.headline, "c1 read x=2, then x=1: the reads went back in time");
@@ -71,6 +80,12 @@ fn no_resurrection() {
     // A late delivery is not a resurrection, because the node had not dropped the value; nor is a boot from an old disk.
     kept(NoResurrection, &format!("{deleted} n3 holds 1 \n n3 holds \n n2 holds"));
     kept(NoResurrection, &format!("{deleted} n1 crashes \n n1 boots \n n1 holds 1"));
+
+    // A stand-in that has handed off its copy can get a late one. It must not go back while it holds the newer value.
+    let replaced = "c1 puts #0 1 \n n1 holds 1 \n c1 ok #0 \n c1 puts #1 2 \n n1 holds 2 \n c1 ok #1 \n";
+    kept(NoResurrection, &format!("c1 owners n2 n3 \n {replaced} n1 holds \n n1 holds 1"));
+    broken(NoResurrection, &format!("c1 owners n2 n3 \n {replaced} n1 holds 1"));
+    broken(NoResurrection, &format!("c1 owners n1 n2 \n {replaced} n1 holds \n n1 holds 1"));
     // A deletion that is not acknowledged yet may be undone.
     kept(
         NoResurrection,

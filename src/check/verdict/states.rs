@@ -240,6 +240,7 @@ impl Judge {
         #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
         enum HolderChange {
             Runs(bool),
+            Member(bool),
             Has(u32, bool),
         }
         let groups = self.cluster.groups().iter().zip(&self.history.applies);
@@ -254,20 +255,24 @@ impl Judge {
                 .iter()
                 .map(|(moment, node, has)| (*moment, *node, HolderChange::Has(operation.id.0, *has)))
         });
-        let mut changes: Vec<(Moment, NodeId, HolderChange)> = uptimes.chain(holders).collect();
+        let joins = self.history.member_changes.iter().map(|&(at, node, is)| (at, node, HolderChange::Member(is)));
+        let mut changes: Vec<(Moment, NodeId, HolderChange)> = uptimes.chain(holders).chain(joins).collect();
         changes.shared_sort();
-        let (mut running, mut has) = (SortedSet::new(), SortedSet::new());
+        let (mut running, mut outsiders, mut has) = (SortedSet::new(), SortedSet::new(), SortedSet::new());
         let step = |(moment, node, change)| {
             match change {
                 HolderChange::Runs(runs) => {
                     has.retain(|(holder, _)| *holder != node);
                     if runs { running.insert(node) } else { running.remove(&node) }
                 }
+                HolderChange::Member(true) => outsiders.remove(&node),
+                HolderChange::Member(false) => outsiders.insert(node),
                 HolderChange::Has(id, true) => has.insert((node, id)),
                 HolderChange::Has(id, false) => has.remove(&(node, id)),
             };
-            let held = has.iter().filter(|(holder, _)| running.contains(holder)).count();
-            (moment, !running.is_empty() && !operations.is_empty() && held == running.len() * operations.len())
+            let replicas = running.iter().filter(|node| !outsiders.contains(*node)).count();
+            let held = has.iter().filter(|(node, _)| running.contains(node) && !outsiders.contains(node)).count();
+            (moment, replicas > 0 && !operations.is_empty() && held == replicas * operations.len())
         };
         changes.into_iter().map(step).collect()
     }

@@ -69,6 +69,7 @@ impl Raft {
                 self.judge_election_safety(context, term);
                 self.judge_leader_completeness(context, term);
                 self.judge_single_primary(context);
+                self.follow_members(context);
             }
             _ => {}
         }

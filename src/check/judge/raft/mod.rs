@@ -36,6 +36,8 @@ pub struct Raft {
     leading: Leading<u16, (u64, Moment)>,
     completeness: CopyOnWrite<Completeness<Committer>>,
     group_of: Arc<[u16]>,
+    /// The members of its log, as each node has last declared them.
+    declared_members: CopyOnWrite<SortedMap<NodeId, Arc<[NodeId]>>>,
     contradictions: Vec<String>,
     /// `None` unless the facts are from the log of a real service.
     library: Option<Box<Library>>,
@@ -72,6 +74,7 @@ impl Raft {
             leading: Leading::default(),
             completeness: CopyOnWrite::default(),
             group_of: group_indexes(cluster),
+            declared_members: CopyOnWrite::default(),
             contradictions: Vec::new(),
             library: None,
         }
@@ -120,15 +123,42 @@ impl Raft {
         }
     }
 
-    /// Records whether all running nodes of a node's group have applied the same operations. They must have applied at
+    /// Records the members of the log, as one node sees them.
+    pub fn declared_members(&mut self, context: &mut Context, nodes: &Arc<[NodeId]>) {
+        self.declared_members.insert(context.node, nodes.clone());
+        context.history.member_lists.insert(nodes.clone());
+        self.follow_members(context);
+    }
+
+    /// Adopts the members that a node has declared, if it leads the latest term or nobody has led yet. Other nodes can have an old list:
+    /// a removed server may never hear of its removal.
+    fn follow_members(&self, context: &mut Context) {
+        let Context { at, node, cluster, .. } = *context;
+        let Some(members) = self.declared_members.get(&node) else { return };
+        if self.leads(node).map(|(term, _)| term) != self.latest_led_term(self.group_index(node)) {
+            return;
+        }
+
+        for server in &cluster.group_of(node).members {
+            context.history.set_member(at, *server, members.contains(server));
+        }
+        self.look_for_convergence(at, node, cluster, context.history);
+    }
+
+    /// Returns whether a node runs, and is a member of its group's log.
+    pub fn is_running_member(&self, node: NodeId, history: &History) -> bool {
+        self.models[node.index()].runs && history.is_member(node)
+    }
+
+    /// Records whether all running members of a node's group have applied the same operations. They must have applied at
     /// least one.
     pub fn look_for_convergence(&self, at: Moment, node: NodeId, cluster: &Cluster, history: &mut History) {
         let group = self.group_index(node);
         if !history.applies[group] {
             return;
         }
-        let members = &cluster.groups()[group].members;
-        let mut running = members.iter().map(|id| &self.models[id.index()]).filter(|model| model.runs);
+        let members = cluster.groups()[group].members.iter().filter(|id| self.is_running_member(**id, history));
+        let mut running = members.map(|id| &self.models[id.index()]);
         let is_converged = running.next().is_some_and(|first| {
             first.executed.count() > 0 && running.all(|model| model.executed.is_same_as(&first.executed))
         });
@@ -139,7 +169,7 @@ impl Raft {
 impl Raft {
     /// Names an operation that one running node has applied, and another of its group has not.
     pub fn describe_difference(&self, cluster: &Cluster, history: &History) -> Option<String> {
-        let running = || cluster.ids().filter(|node| self.models[node.index()].runs);
+        let running = || cluster.ids().filter(|node| self.is_running_member(*node, history));
         let applied = |node: NodeId| self.models[node.index()].executed.operations();
         let (holder, other, operation) = running().find_map(|other| {
             let own: SortedSet<OperationId> = applied(other).collect();
