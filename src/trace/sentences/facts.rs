@@ -5,7 +5,7 @@ use super::operations::{answer_clause, operation_name, own_words};
 use super::restarts;
 use super::templates::{Blanks, reworded_note};
 use super::values::{items_text, value_text};
-use crate::record::Trace;
+use crate::record::{EventKind, Trace};
 use crate::words::false_date;
 use pessimist_node::Sentence::{self, Does, Notes, Whole};
 use pessimist_node::{
@@ -73,6 +73,9 @@ pub(super) fn sentence(trace: &Trace, id: EventId) -> Sentence {
         }
         Fact::Stored { key, values } => stored(cluster, key, values),
         Fact::Owners { key, nodes } => return Whole(format!("{key} belongs to {}", nodes_text(cluster, nodes))),
+        Fact::VoteRefused { candidate, reason, .. } if answers_pre_vote(trace, id) => {
+            format!("refuses {} a pre-vote: {}", called(cluster, *candidate), reason.describe())
+        }
         Fact::Prepared { about } => format!("votes yes, and is prepared to commit {}", subject_text(trace, about)),
         Fact::Settled { about, value } => match &*bare(value) {
             "commit" => format!("commits {}", subject_text(trace, about)),
@@ -90,6 +93,20 @@ pub(super) fn sentence(trace: &Trace, id: EventId) -> Sentence {
         Fact::Hidden { operation: Some(id), .. } => format!("has {}, but HIDES its effect", name(id)),
         _ => return describe(trace, node, fact, &|node| called(cluster, node)),
     })
+}
+
+/// Returns whether an event answers a node that was asking for pre-votes. That node may be a candidate by now, so the moment of its
+/// request counts.
+fn answers_pre_vote(trace: &Trace, id: EventId) -> bool {
+    let mut causes = std::iter::successors(Some(id), |effect| trace.record(*effect).cause());
+    let Some(request) = causes.find(|cause| trace.record(*cause).kind() == EventKind::Send) else { return false };
+
+    let latest = restarts::own_past(trace, request).find_map(|earlier| match trace.fact(earlier)? {
+        Fact::AskedForPreVotes { .. } => Some(true),
+        Fact::BecameCandidate { .. } => Some(false),
+        _ => None,
+    });
+    latest == Some(true)
 }
 
 /// Returns the short form of a fact, with these nouns for other nodes.

@@ -30,7 +30,8 @@ pub(super) fn restated(trace: &Trace, id: EventId, node: NodeId, fact: &Fact) ->
         Fact::Decided { value } if is_repeated() => {
             format!("still knows its decision: {}", value_text(trace.cluster(), value))
         }
-        // A restart shows all changes on the disk. A search for each of them would grow with the square of the run.
+        Fact::Shown { change, .. } if is_made_in_restart(trace, id, *change) && !is_repeated() => return None,
+        // A restart shows all other changes from the disk. A search for each of them would grow with the square of the run.
         Fact::Shown { operation: Some(id), .. } if is_restart() => {
             format!("still has {}", operation_name(trace, *id))
         }
@@ -38,6 +39,19 @@ pub(super) fn restated(trace: &Trace, id: EventId, node: NodeId, fact: &Fact) ->
         Fact::Installed { index, .. } if is_restart() => format!("finds a snapshot up to entry {index} on its disk"),
         _ => return None,
     })
+}
+
+/// Returns whether an event belongs to a restart in which its node has declared that it makes a change.
+fn is_made_in_restart(trace: &Trace, id: EventId, change: u64) -> bool {
+    let Some(restart) = restart_of(trace, id) else { return false };
+    let mut since_restart = own_past(trace, id).take_while(|earlier| *earlier > restart);
+    since_restart
+        .any(|earlier| matches!(trace.fact(earlier), Some(Fact::Changed { change: made, .. }) if *made == change))
+}
+
+/// Returns the earlier events of an event's node, the latest first.
+pub(super) fn own_past(trace: &Trace, id: EventId) -> impl Iterator<Item = EventId> {
+    successors(trace.previous(id), |later| trace.previous(*later))
 }
 
 /// Returns whether a leader repeats a fact of an earlier leader of its group. A replicated participant restarts in this way.

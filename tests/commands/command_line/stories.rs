@@ -91,6 +91,15 @@ fn a_restart_is_not_told_as_a_second_vote_or_change() {
 }
 
 #[test]
+fn a_refused_pre_vote_is_not_called_a_vote() {
+    check(
+        &["raft/fast-clock", "--variant", "pre-vote"],
+        "n2 refuses n1 a pre-vote: it hears a leader",
+        "its vote: it hears",
+    );
+}
+
+#[test]
 fn an_account_that_records_again_after_a_restart_begins_no_second_snapshot() {
     let account = ["order/snapshot", "--but", "crash c at 47ms for 1ms"];
     check(&account, "all 300 accounted for", "contains 100 of 300");
