@@ -5,7 +5,7 @@
 // Where to start reading:
 //
 // - follow `pessimist test`: `src/cli/commands/test/rounds.rs` orders the tests and prints; in `src/course/programs/`,
-//   `public_tests.rs` and `own_tests.rs` list the tests, `tester.rs` runs one, and `snapshots.rs` compares its run. `imports.rs` and
+//   `public_tests.rs`, `own_tests.rs` and `script_tests.rs` list the tests, `tester.rs` runs one, and `snapshots.rs` compares its run. `imports.rs` and
 //   `rules.rs` read the sources, also for `grade`. `src/explore/first_failure.rs` tries its seeds
 // - follow an assignment from its folder to a student: `src/cli/assignment_choice.rs` finds it. In `src/course/assignment_folder/`,
 //   `mod.rs` reads it, `solution.rs`, `mistakes.rs` and `samples.rs` make its programs, `starters.rs` a student's files, and

@@ -12,6 +12,7 @@ use crate::lab::proofs::{PROGRAM_CONDITIONS, first_conditions};
 use crate::lab::{Command, FailureKind, Finding, Lab, facts};
 use crate::programs::public_tests::fact_kinds;
 use crate::programs::rules::refusals;
+use crate::programs::script_tests::script_tests;
 use crate::similarity::SourceText;
 use crate::skeletons::is_marker;
 use crate::skeletons::test_list::{HIDDEN, Method, PUBLIC, TEST_LIST};
@@ -202,6 +203,16 @@ impl Checker<'_> {
                 notes.push(format!("no line of {TEST_LIST} names {file}, so it is never used"));
             } else if file.starts_with(PUBLIC) && prepared().is_err() {
                 notes.push(format!("students get {file}, which cannot be run with your solution"));
+            }
+        }
+        for test in script_tests(files, |file| files.contains_key(file)) {
+            if !test.name.file.starts_with(PUBLIC) && !test.name.file.starts_with(HIDDEN) {
+                continue;
+            }
+            if let Some(why) = &test.obstacle {
+                notes.push(format!("{} cannot be run: {}", test.path(), why.replace('\n', ". ")));
+            } else if !test.is_in(&list.rows) {
+                notes.push(format!("no line of {TEST_LIST} names {}, so it is not graded", test.path()));
             }
         }
         Ok(notes)

@@ -447,7 +447,7 @@ fn memory() -> Option<u64> {
 }
 
 /// Returns the finding for a file that is not a valid scenario.
-fn cannot_be_run(file: &str, why: &str) -> Box<Finding> {
+pub(crate) fn cannot_be_run(file: &str, why: &str) -> Box<Finding> {
     let details = why.lines().map(str::to_owned).collect();
     Box::new(Finding { run: file.to_owned(), headline: "cannot be run".to_owned(), details, ..Finding::default() })
 }

@@ -6,7 +6,7 @@ use crate::programs::files::{entries, read_text};
 use crate::scripts::LIBRARY;
 use crate::scripts::driver::{Driven, Driver, Outcome};
 use crate::scripts::host::Host;
-use crate::skeletons::test_list::{HIDDEN, PUBLIC, ScriptName};
+use crate::skeletons::test_list::{PUBLIC, ScriptName};
 use pessimist_check::{Skip, skipped_faults};
 use pessimist_explore::{Grounds, Purpose, lowest_failing};
 use pessimist_node::SimTime;
@@ -81,10 +81,11 @@ impl Lab {
             || driven.additions.names_timer && is_refused()
     }
 
-    /// Returns the scripts that this one can import. A public one does not get the hidden ones, because students do not have them.
+    /// Returns the scripts that this one can import: the public ones, and those in its own folder. Students do not have the hidden ones.
     fn script_sources(&self, file: &str) -> Map<String, Json> {
         let mut sources = Map::new();
-        for folder in [PUBLIC, HIDDEN].into_iter().filter(|folder| *folder == PUBLIC || file.starts_with(folder)) {
+        let own_folder = file.trim_end_matches(|letter| letter != '/');
+        for folder in [PUBLIC, own_folder] {
             let names: Vec<String> = match self.carried {
                 Some(all) => all.scenarios.iter().chain(all.hidden).map(|(name, _)| (*name).to_owned()).collect(),
                 None => entries(&self.folder.join(folder)).into_iter().flatten().map(|(name, _)| name).collect(),

@@ -15,9 +15,9 @@ pub(crate) fn misnamed(path: &str) -> Option<String> {
     })
 }
 
-/// Returns a sentence for each such file in a student's folder.
+/// Returns a sentence for each such file in a student's folder. One among the scenarios is a test that fails instead.
 pub fn misnamed_files(folder: &Path) -> Vec<String> {
-    let notes = ["", "scenarios/", "predictions/"].into_iter().flat_map(|within| {
+    let notes = ["", "predictions/"].into_iter().flat_map(|within| {
         let names = entries(&folder.join(within)).unwrap_or_default().into_iter().map(|(name, _)| name);
         names.filter(|name| !name.starts_with('.')).filter_map(move |name| misnamed(&format!("{within}{name}")))
     });

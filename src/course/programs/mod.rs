@@ -9,6 +9,7 @@ pub(crate) mod misnamed;
 pub mod own_tests;
 pub mod public_tests;
 pub mod rules;
+pub(crate) mod script_tests;
 mod snapshots;
 pub mod tester;
 pub mod tokens;

@@ -28,6 +28,8 @@ pub struct PublicTest {
     pub has_snapshot: bool,
     /// The number of states after which a search stops and passes, if the scenario has no limit of its own.
     pub most_states: Option<u64>,
+    /// The reason why it cannot be run. Such a test fails.
+    pub obstacle: Option<String>,
 }
 
 impl PublicTest {
@@ -41,7 +43,13 @@ impl PublicTest {
             has_conditions: false,
             has_snapshot: false,
             most_states: None,
+            obstacle: None,
         }
+    }
+
+    /// Creates a test that fails, for a file or a function that cannot be run.
+    pub(super) fn unusable(path: &str, why: String) -> Self {
+        PublicTest { obstacle: Some(why), ..PublicTest::new(path.to_owned(), path, How::Run) }
     }
 }
 
@@ -77,7 +85,7 @@ pub fn assignment_tests(name: &str, folder: &Path) -> Result<Vec<PublicTest>, St
     if tests.is_empty() {
         return Err(format!("there is nothing to test: {} has none of the assignment's scenarios", folder.display()));
     }
-    Ok([tests, added_tests(&list.in_order(PUBLIC, []), folder)].concat())
+    Ok([tests, added_tests(&list.rows, folder)].concat())
 }
 
 /// Returns whether the assignment with this name has tests that the student's folder lacks.

@@ -3,6 +3,7 @@
 //! As with insta, a new or changed snapshot is written next to the accepted one, with `.new` after its name.
 
 use super::files::{discard, read_text, write_text};
+use crate::skeletons::test_list::PUBLIC;
 use pessimist_node::{EventId, Fact};
 use pessimist_trace::{EventKind, Trace, fact_words};
 use similar::{Algorithm, DiffOp, DiffTag, capture_diff_slices, group_diff_ops};
@@ -104,7 +105,9 @@ fn version_note(accepted: &str) -> Option<String> {
 impl<'a> Files<'a> {
     /// Returns the files for a scenario such as `scenarios/mine.ron`.
     pub fn new(folder: &'a Path, scenario: &str) -> Self {
-        let name = Path::new(scenario).file_stem().unwrap_or_default().to_string_lossy();
+        // Scenarios in two subfolders can have the same name.
+        let within = scenario.strip_prefix(PUBLIC).unwrap_or(scenario);
+        let name = within.rsplit_once('.').map_or(within, |(stem, _)| stem);
         Files { folder, accepted: format!("snapshots/{name}.txt"), pending: format!("snapshots/{name}.txt.new") }
     }
 

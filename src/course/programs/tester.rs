@@ -8,7 +8,7 @@ use super::snapshots::{Files, Snapshot};
 use crate::assignment_folder::AssignmentFolder;
 use crate::assignments::How;
 use crate::lab::predictions::compare_text;
-use crate::lab::{Command, Finding, Hints, Lab, Passed, facts};
+use crate::lab::{Command, Finding, Hints, Lab, Passed, cannot_be_run, facts};
 use crate::skeletons::test_list::{Rules, ScriptName, TEST_LIST, TestList};
 use pessimist_node::FactKind;
 use pessimist_program::{Language, Program};
@@ -86,6 +86,9 @@ impl Tester<'_> {
 
     fn take_in(&self, lab: &Lab, test: &PublicTest) -> Tested {
         let file = &test.scenario;
+        if let Some(why) = &test.obstacle {
+            return Tested::Failed(cannot_be_run(file, why));
+        }
         if let Some(script) = ScriptName::parse(file) {
             return lab.script(script, test.how, 0).map_or_else(Tested::Failed, |()| Tested::Passed);
         }

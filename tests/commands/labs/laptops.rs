@@ -45,7 +45,7 @@ fn files_are_read_as_they_were_meant_or_are_named() {
     for file in ["scenarios/mine.ron.txt", "venv/pyvenv.cfg", "venv/Lib/site-packages/pip/main.py"] {
         folder.write(&format!("lab/{file}"), "import socket");
     }
-    assert_has(&folder.expect(0, &["test", "lab"]), &["scenarios/mine.ron.txt is not read", "1 of 1 test passed"]);
+    assert_has(&folder.expect(1, &["test", "lab"]), &["scenarios/mine.ron.txt is not read", "1 of 2 tests passed"]);
     assert_has(&folder.expect(0, &GRADE), &["scenarios/mine.ron.txt is not read", "100 of"]);
 }
 

@@ -46,12 +46,14 @@ fn the_check_finds_a_wrong_solution_and_a_mistake_that_no_test_catches() {
          it raises\n- self.values[key] = value\n+ self.values[key] = 1 / 0\n",
     );
     folder.write("own/hidden/forgotten.ron", &folder.read("own/hidden/lossy.ron"));
+    folder.write("own/hidden/lossy.py", "def test_unlisted(run):\n    run.wait(1)\n");
     folder.write("own/scenarios/old.ron", &folder.read("own/scenarios/first.ron").replace("Register", "Other"));
     folder.write("own/scenarios/new.ron", &folder.read("own/scenarios/first.ron").replace("'stores'", "'stors'"));
     folder.change("own/tests.txt", "scenarios/first.ron", "scenarios/new.ron");
     let printed = check();
     let notes = ["handout.md still has", "names hidden/forgotten.ron", "students get scenarios/old.ron", "'stors'"];
     assert_has(&printed, &notes);
+    assert_has(&printed, &["names hidden/lossy.py::test_unlisted"]);
     assert_has(&printed, &["ok      the solution passes", "FAILED  it is harmless", "no test catches it"]);
     assert_has(&printed, &["FAILED  it raises", "expected a broken property, found an error", "ZeroDivisionError"]);
     folder.write("own/python/mistakes.txt", "");

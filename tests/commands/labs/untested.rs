@@ -19,6 +19,88 @@ const APPOINTED: &str = "
     def boot(self):
         if self.me == 'a': self.fact('BecameLeader', term=1)";
 
+/// Returns a folder whose only listed test passes, with these further files in `scenarios`.
+fn lab_with_files(name: &str, files: &[(&str, &str)]) -> Folder {
+    let folder = lab(name, APPOINTED, "once", "expect: [Holds(ElectionSafety)]");
+    for (path, text) in files {
+        folder.write(&format!("scenarios/{path}"), text);
+    }
+    folder
+}
+
+#[test]
+fn each_test_in_a_folder_is_run_or_fails_with_the_reason() {
+    needs_python!();
+    const PASSES: &str = "def test_it(run):\n    run.wait(1)\n";
+    const FALSE: &str =
+        r#"Scenario(protocol: Own(), cluster: {"node": ["a"]}, until: "1s", expect: [AtLeast(Leaders, 2)])"#;
+    const MADE: &str =
+        "def make(n):\n    def test(run):\n        assert n == 2, 'it has run'\n    return test\ntest_it = make(1)";
+    const SKIPPED: &str = "def skip(it):\n    return lambda run: None\n@skip\ndef test_it(run):\n    run.wait(1)";
+    let twice = PASSES.repeat(2);
+    let cases = [
+        ("week/two/mine.ron", FALSE, "AtLeast(Leaders, 2)"),
+        ("mine.RON", FALSE, "AtLeast(Leaders, 2)"),
+        ("mine.ron.txt", FALSE, "its name ends with .txt"),
+        ("one.py", "def  test_it (run):\n    assert False, 'it has run'", "it has run"),
+        ("one.py", MADE, "it has run"),
+        ("one.py", SKIPPED, "never uses run"),
+        ("one.py", "async def test_it(run):\n    run.wait(1)", "test_it is async"),
+        ("one.py", "def test_it(run):\n    yield run.wait(1)", "has returned a generator"),
+        ("one.py", "class Tests:\n    def test_it(self, run):\n        run.wait(1)", "line 2 is indented"),
+        ("one.py", "def test_it(run):\n    run.wait(1)\n    def test_more(run):\n        pass", "line 3 is indented"),
+        ("one.py", &twice, "lines 1 and 3 both define test_it"),
+        ("test_one.py", PASSES, "scenarios/test_one.ron"),
+        ("One.py", PASSES, "scenarios/One.ron"),
+        ("one.PY", PASSES, "expected a script in Python"),
+        ("one.mjs", "export function test() {}", "expected a script in Python"),
+    ];
+    for (path, text, reason) in cases {
+        let printed = lab_with_files("every test", &[(path, text)]).expect(1, &["test"]);
+        assert_has(&printed, &[&format!("FAILED  scenarios/{path}"), reason]);
+    }
+}
+
+#[test]
+fn a_subfolder_has_scripts_helpers_and_snapshots_of_its_own() {
+    needs_python!();
+    let scenario =
+        r#"Scenario(protocol: Own(), cluster: {"node": ["a"]}, until: "1s", expect: [AtLeast(Leaders, 1)])"#;
+    let script = "'''\ndef test_in_a_text(run): ..\n'''\nfrom shared import test_step\ntest_times = [1, 2]\n\
+                  def test_it(run):\n    test_step(run, test_times[0])\n";
+    let files = [
+        ("week/one.ron", scenario),
+        ("week/two.ron", scenario),
+        ("week/two.py", script),
+        ("week/shared.py", "def test_step(run, time):\n    run.wait(time)\n"),
+        ("notes.md", "def test_nothing(run): .."),
+    ];
+    let folder = lab_with_files("subfolder", &files);
+
+    let printed = folder.expect(0, &["test", "--accept"]);
+    assert_has(&printed, &["ok      scenarios/week/two.py::test_it", "4 of 4 tests passed"]);
+    assert_has(&folder.read("snapshots/week/one.txt"), &["term 1"]);
+}
+
+#[test]
+fn a_change_that_a_restart_makes_is_told_as_news() {
+    needs_python!();
+    let body = "
+    def boot(self):
+        starts = self.disk.get('starts', 0) + 1
+        self.write(starts=starts)
+        self.sync()
+        self.fact('Changed', change=starts, after=[])
+        for change in range(1, starts + 1):
+            self.fact('Shown', change=change)";
+    let fields = r#"faults: [(at: "10ms", lasting: "10ms", do: Crash("a"))], expect: [AtMost(Sent, 0)]"#;
+    let folder = lab("news", body, "once", fields);
+
+    let story = folder.expect(0, &["run", "scenarios/one.ron", "--program", ".", "--verbose"]);
+    let (_, restart) = story.split_once("still has a change").unwrap_or_else(|| panic!("{story}"));
+    assert!(restart.contains("takes in a change") && !restart.contains("still has"), "{story}");
+}
+
 #[test]
 #[ignore = "slow"]
 fn a_fault_that_never_happens_fails_its_test() {

@@ -30,8 +30,9 @@ const NAMED: usize = 4;
 
 #[derive(Args, Clone, Debug)]
 #[command(
-    after_help = "Each of your own scenarios in scenarios/ is a test too: with its own seed, with many seeds, and in every order if it \
-                        has the field explore. The first of these runs is compared with its snapshot in snapshots/."
+    after_help = "Each of your own scenarios in scenarios/ or its subfolders is a test too: with its own seed, with many seeds, and in every order if it \
+                        has the field explore. The first of these runs is compared with its snapshot in snapshots/. A test that \
+                        cannot be run fails, with the reason."
 )]
 pub struct Test {
     /// The folder that  pessimist new  has created, that of your own assignment, or a package in Go, such as a lab of MIT's 6.5840
