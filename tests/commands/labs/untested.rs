@@ -96,9 +96,10 @@ fn a_change_that_a_restart_makes_is_told_as_news() {
     let fields = r#"faults: [(at: "10ms", lasting: "10ms", do: Crash("a"))], expect: [AtMost(Sent, 0)]"#;
     let folder = lab("news", body, "once", fields);
 
-    let story = folder.expect(0, &["run", "scenarios/one.ron", "--program", ".", "--verbose"]);
-    let (_, restart) = story.split_once("still has a change").unwrap_or_else(|| panic!("{story}"));
-    assert!(restart.contains("takes in a change") && !restart.contains("still has"), "{story}");
+    // The restart shows the first change in e17, and the second in e18.
+    let why = |event| folder.expect(0, &["why", "scenarios/one.ron", event, "--program", "."]);
+    assert_has(&why("e17"), &["still has a change"]);
+    assert_has(&why("e18"), &["takes in a change"]);
 }
 
 #[test]
