@@ -65,6 +65,6 @@ pub use property::{Definition, Timing, deciders, definition_of};
 pub use transactions::assumption::Assumption;
 pub use verdict::{
     Applicable, Miss, Ruling, TRUE_FROM_START, Verdict, applicable_properties, can_be_lost, deciding_event, doubts,
-    is_momentary, is_true_from_start, lack, losses_of_goal, miss, result_of_question, unseen,
+    is_momentary, is_true_from_start, lack, losses_of_goal, miss, result_of_question, tells_of_code_failure, unseen,
 };
 pub use violation::Violation;

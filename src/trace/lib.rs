@@ -34,8 +34,8 @@ pub use order::{Causality, Cone, Crossing, Cut, Influence};
 pub use pessimist_node::{bare, clock_words, side_by_side};
 pub use record::{EventKind, FaultRecord, OperationRecord, Record, Trace};
 pub use recorded::{
-    Comparison, Content, Departure, Entry, Footer, Header, RecordedVerdict, TRACE_FORMAT, TRACE_VERSION, TraceFile,
-    TraceMistake, Written, lasting, scenario_hash,
+    Comparison, Content, Departure, Entry, Footer, Header, RecordedError, RecordedVerdict, TRACE_FORMAT,
+    TRACE_VERSION, TraceFile, TraceMistake, Written, lasting, scenario_hash,
 };
 pub use recorder::{Lines, Recorder, describe, json_line, log_line, recorded_log_line};
 pub use sentences::{

@@ -13,6 +13,12 @@ use crate::run_details;
 use crate::violation::Violation;
 
 const REASON: &str = "the run ends early, with an error in the protocol's code";
+const SO_FAR: &str = "until the error: ";
+
+/// Returns whether the text of a verdict says that an error has ended the run. In the traces of versions before 0.9.0, nothing else does.
+pub fn tells_of_code_failure(verdict: &str) -> bool {
+    verdict.starts_with(SO_FAR) || verdict.contains(REASON)
+}
 
 impl Judge {
     /// Returns the reason not to judge a property, if an error has ended the run and the result depends on that end.
@@ -42,7 +48,7 @@ impl Judge {
             // The moment from which the condition counts could still have come.
             Claim::Always(invariant) if finding.miss == Some(Miss::NeverHappened) => invariant.that.to_string(),
             Claim::Holds(_) | Claim::Always(_) if finding.miss.is_none() => {
-                return Finding { text: format!("until the error: {}", finding.text), ..finding };
+                return Finding { text: format!("{SO_FAR}{}", finding.text), ..finding };
             }
             // The expected violation could still have come. A story puts the name of the property before this reason.
             Claim::Violated(_) if is_opposite => return Finding::undecided(REASON.to_owned()),

@@ -13,6 +13,7 @@ mod operations;
 mod outages;
 mod states;
 
+pub use code_failure::tells_of_code_failure;
 pub use defaults::{Applicable, applicable_properties};
 pub use end::{TRUE_FROM_START, can_be_lost, deciding_event, is_true_from_start, losses_of_goal};
 pub use miss::{Miss, doubts, is_momentary, lack, miss};

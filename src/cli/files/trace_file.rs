@@ -2,9 +2,9 @@
 
 use pessimist_check::{Ruling, Verdict};
 use pessimist_kernel::StopReason;
-use pessimist_node::SimTime;
-use pessimist_scenario::{Diagnostic, Scenario, Session, mark_unread, syntax};
-use pessimist_trace::{Digest, Footer, Header, RecordedVerdict, TRACE_FORMAT, TRACE_VERSION};
+use pessimist_node::{EventId, HandlerFailure, SimTime};
+use pessimist_scenario::{Diagnostic, Failure, Panic, Scenario, Session, mark_unread, syntax};
+use pessimist_trace::{Digest, Footer, Header, RecordedError, RecordedVerdict, TRACE_FORMAT, TRACE_VERSION};
 use std::cell::RefCell;
 use std::io::Write;
 use std::rc::Rc;
@@ -64,14 +64,20 @@ pub fn footer(session: &dyn Session, lines: &HashedLines, verdicts: &[(Ruling, V
     let footer = Footer {
         run: session.digest().map(str::to_owned),
         verdicts: verdicts.iter().map(verdict).collect(),
+        error: session.panic().map(recorded_error),
         ..ending(session.trace().len(), session.end(), session.over(), lines)
     };
     serde_json::to_string(&footer).expect("a footer is plain data")
 }
 
 /// Returns the footer line of a run that cannot be repeated, and was not judged yet.
-pub fn bare_footer(events: usize, end: SimTime, over: StopReason, lines: &HashedLines) -> String {
-    serde_json::to_string(&ending(events, end, over, lines)).expect("a footer is plain data")
+pub fn bare_footer(events: usize, end: SimTime, over: &Result<StopReason, Failure>, lines: &HashedLines) -> String {
+    let mut footer = ending(events, end, *over.as_ref().unwrap_or(&StopReason::Quiet), lines);
+    if let Err(Failure::Panicked(failure)) = over {
+        let event = EventId(events.saturating_sub(1) as u32);
+        footer.error = Some(recorded_error(&Panic { event, failure: failure.clone(), place: None }));
+    }
+    serde_json::to_string(&footer).expect("a footer is plain data")
 }
 
 fn ending(events: usize, end: SimTime, over: StopReason, lines: &HashedLines) -> Footer {
@@ -83,7 +89,23 @@ fn ending(events: usize, end: SimTime, over: StopReason, lines: &HashedLines) ->
         StopReason::Scheduled => "scheduled",
         StopReason::Stuck => "stuck",
     };
-    Footer { events, end: end.0, over: over.to_owned(), digest: lines.digest(), run: None, verdicts: Vec::new() }
+    Footer {
+        events,
+        end: end.0,
+        over: over.to_owned(),
+        digest: lines.digest(),
+        run: None,
+        verdicts: Vec::new(),
+        error: None,
+    }
+}
+
+fn recorded_error(Panic { event, failure, place }: &Panic) -> RecordedError {
+    let (program, text) = match failure {
+        HandlerFailure::Panic(message) => (None, message),
+        HandlerFailure::Program(failure) => (Some(failure.program.clone()), &failure.text),
+    };
+    RecordedError { event: event.0, program, text: text.clone(), place: place.clone() }
 }
 
 /// Returns a trace's scenario, as it was run.

@@ -8,22 +8,26 @@
 use super::excerpt::{ChangeForm, Excerpt};
 use super::labels::Labels;
 use super::runner::{Failure, Progress, RecordedRun, Runner};
-use super::session::{self, Flight, Follower, Inside, Moment, NodePicture, Picture, Session};
+use super::session::{self, Flight, Follower, Inside, Moment, NodePicture, Panic, Picture, Session};
 use super::work::Work;
 use crate::{Diagnostic, Scenario, is_maelstrom};
 use pessimist_check::{
     DamagedLine, Gap, Judge, Property, guaranteed, judge_of_service, mark_quiet, observed, run_details,
     run_details_mut, set_guaranteed, set_maelstrom_rules, set_observed, set_skipped_faults, skipped_faults,
+    tells_of_code_failure,
 };
 use pessimist_condition::{Formula, Observed};
 use pessimist_explain::{
     CausalStep, Chart, ChartRequest, History, Replayer, Role, Status, StatusChange, Tape, Transition, chart,
 };
 use pessimist_kernel::{RuleId, StopReason};
-use pessimist_node::{AnyValue, Badge, Cluster, EventId, Fact, KeptStep, LocalTime, NodeId, SharedSort, SimTime};
+use pessimist_node::{
+    AnyValue, Badge, Cluster, EventId, Fact, HandlerFailure, KeptStep, LocalTime, NodeId, ProgramFailure, SharedSort,
+    SimTime,
+};
 use pessimist_trace::{
-    Change, Comparison, Content, Departure, Digest, Entry, EventKind, Lines, Recorder, Trace, TraceFile,
-    TraceMistake, Tree,
+    Change, Comparison, Content, Departure, Digest, Entry, EventKind, Lines, RecordedError, Recorder, Trace,
+    TraceFile, TraceMistake, Tree,
 };
 use std::ops::Range;
 use std::sync::Arc;
@@ -81,7 +85,7 @@ pub fn reopen(
     progress: &mut Progress<'_>,
 ) -> Result<Reopened, Unopened> {
     let run = runner.and_then(|runner| {
-        match run_again(file, &mut |lines| runner.open(scenario.plan.seed, lines, progress)) {
+        match run_again(file, &mut |lines| runner.open_to_panic(scenario.plan.seed, lines, progress)) {
             Ok(run) => Ok(Some(run)),
             Err(Failure::Interrupted) => Ok(None),
             Err(failure) => Err(failure.to_string()),
@@ -94,10 +98,33 @@ pub fn reopen(
     };
     file.check_digest().map_err(|mistake| Unopened::Damaged(with_line(mistake, file, scenario, &rerun)))?;
     let opened = match again {
-        Some(opened) if rerun == Rerun::Same && opened.session.trace().len() == file.events() => opened,
+        Some(opened) if rerun == Rerun::Same && has_same_end(file, &opened) => opened,
         again => recorded(file, scenario, again, &rerun).map_err(Unopened::Damaged)?,
     };
     Ok(Reopened { opened, rerun })
+}
+
+/// Returns whether a repeated run ends as the recorded one does. After a fix, a run can have the same events without the error.
+fn has_same_end(file: &TraceFile, again: &RecordedRun) -> bool {
+    again.session.trace().len() == file.events()
+        && (again.session.panic().is_some() || recorded_panic(file).is_none())
+}
+
+/// Returns the error in the protocol's code that has ended the recorded run.
+fn recorded_panic(file: &TraceFile) -> Option<Panic> {
+    let footer = file.footer()?;
+    let Some(RecordedError { event, program, text, place }) = footer.error.clone() else {
+        let has_failed = footer.verdicts.iter().any(|verdict| tells_of_code_failure(&verdict.text));
+        let failure = HandlerFailure::Panic("the version that wrote this trace did not store the message".to_owned());
+        let event = EventId(file.events().saturating_sub(1) as u32);
+        return has_failed.then_some(Panic { event, failure, place: None });
+    };
+
+    let failure = match program {
+        Some(program) => HandlerFailure::Program(ProgramFailure { program, text, place: place.clone() }),
+        None => HandlerFailure::Panic(text),
+    };
+    Some(Panic { event: EventId(event.min(file.events() as u32)), failure, place })
 }
 
 /// Adds the line number of the change to the error about a changed trace: the first line that cannot be read, or that
@@ -178,8 +205,11 @@ fn recorded(
         again,
         trace: Arc::new(trace),
         end,
+        panic: recorded_panic(file),
     };
-    if session.over == StopReason::Quiet {
+    if session.panic.is_some() {
+        run_details_mut(&mut judge).code_has_failed = true;
+    } else if session.over == StopReason::Quiet {
         mark_quiet(&mut judge);
     }
     Ok(RecordedRun { session: Box::new(session), judge })
@@ -248,6 +278,7 @@ pub fn logged_run(
         trace: Arc::new(recorder.trace),
         over: StopReason::Until,
         end: entries.last().map_or(SimTime::ZERO, |last| last.time),
+        panic: None,
         digest: None,
         moments: Vec::new(),
         again: None,
@@ -299,6 +330,7 @@ struct RecordedSession {
     history: History,
     over: StopReason,
     end: SimTime,
+    panic: Option<Panic>,
     digest: Option<String>,
     moments: Vec<Moment>,
     /// The same scenario, run by this release.
@@ -341,6 +373,10 @@ impl Session for RecordedSession {
 
     fn end(&self) -> SimTime {
         self.end
+    }
+
+    fn panic(&self) -> Option<&Panic> {
+        self.panic.as_ref()
     }
 
     fn has_logged_times(&self) -> bool {
@@ -493,6 +529,7 @@ impl Session for RecordedSession {
             file: self.file.clone(),
             trace: self.trace.clone(),
             history: self.history.clone(),
+            panic: self.panic.clone(),
             digest: self.digest.clone(),
             moments: self.moments.clone(),
             again: self.again.as_ref().and_then(|again| again.fork(work)),

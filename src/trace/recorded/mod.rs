@@ -143,6 +143,21 @@ pub struct Footer {
     pub run: Option<String>,
     /// The verdict on each of the scenario's expectations, in their order.
     pub verdicts: Vec<RecordedVerdict>,
+    /// The error in the protocol's code that has ended the run. Versions before 0.9.0 do not write it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub error: Option<RecordedError>,
+}
+
+/// An error in the protocol's code.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RecordedError {
+    /// The number of the event that was being handled.
+    pub event: u32,
+    /// The program's name; `None` for a protocol in Rust.
+    pub program: Option<String>,
+    pub text: String,
+    /// The file and line, if they are known.
+    pub place: Option<String>,
 }
 
 /// The verdict on an expectation when the trace was written.
@@ -335,7 +350,8 @@ impl TraceFile {
         self.header.until = until.0;
         let (events, digest) = (self.events, self.digest());
         let over = "until".to_owned();
-        self.footer = Some(Footer { events, end: until.0, over, digest, run: None, verdicts: Vec::new() });
+        self.footer =
+            Some(Footer { events, end: until.0, over, digest, run: None, verdicts: Vec::new(), error: None });
     }
 
     /// Writes the trace: header, complete events, and the footer if there is one.

@@ -9,7 +9,6 @@ use crate::invocation::Invocation;
 use crate::output::message;
 use crate::prepared_run::PreparedRun;
 use crate::progress::{Progress, interrupted, interruptible};
-use pessimist_kernel::StopReason;
 use pessimist_maelstrom::report::log::EventLines;
 use pessimist_maelstrom::report::{Store, TestRun, store};
 use pessimist_maelstrom::{Nemesis, NodeLogs, Obstacle, Settings, Test, Timing, run_in_real_time};
@@ -126,8 +125,7 @@ impl Recorder<'_> {
             let run =
                 interruptible(|| run_in_real_time(&self.open.bin, (plan, settings), last_start, json, &mut goes_on));
             bar.clear();
-            let over = *run.over.as_ref().unwrap_or(&StopReason::Quiet);
-            writeln!(out.clone(), "{}", trace_file::bare_footer(run.events, run.end, over, &lines))?;
+            writeln!(out.clone(), "{}", trace_file::bare_footer(run.events, run.end, &run.over, &lines))?;
             Ok(run)
         })?;
         let failure = match run.over {
