@@ -191,6 +191,7 @@ impl Film {
         } else {
             notes.extend_from_slice(&check::run_details(&opened.judge).later_notes);
         }
+        notes.extend(opened.session.panic().map(|panic| format!("The run ends with an error. {}", panic.failure)));
         let verdicts = verdicts.chain(notes.into_iter().map(|text| ("note", text)));
         let verdicts = verdicts.chain(lesson(scenario, opened, rulings).map(|text| ("lesson", text))).collect();
         Film {

@@ -40,22 +40,6 @@ function recordingOf({ name, text, seed, variant, code, deeds }) {
   return isRecorded ? `runs/${file}.json` : null;
 }
 
-/**
- * Returns the film of a run that an error has ended. Its verdicts would be about the beginning only, so it shows just what has failed.
- * @param {LiveFilm} film @param {string} failure @returns {LiveFilm}
- */
-function endedByError(film, failure) {
-  const [end] = film.pace[film.pace.length - 1];
-  const isEarlier = (/** @type {{ time: number }} */ { time }) => time < end;
-  const broken = film.broken.filter(isEarlier);
-  return {
-    ...film,
-    broken,
-    alarms: film.alarms.filter(isEarlier),
-    verdicts: [...broken.map(({ name, headline }) => `${name}: ${headline}`), `The run ends with an error. ${failure}`].map(text => ['broken', text]),
-  };
-}
-
 /** Returns whether the simulator has refused a place in a scenario. @param {unknown} error @returns {error is Error} */
 const isScenarioError = error => error instanceof Error && error.cause === REFUSED && /^ *--> /m.test(error.message);
 
@@ -171,10 +155,9 @@ class Runs {
     /** @type {Made} */
     const made = await this.#simulator.ask(runRequest(wish, text, now));
     this.#newestRun = made.run;
-    const film = made.failure ? endedByError(made.film, made.failure) : made.film;
     // The scenario with the injected faults has no variants any more.
     const { variants } = this.branches[0] ?? made;
-    return { ...made, film, variants, generation: this.#simulator.generation };
+    return { ...made, variants, generation: this.#simulator.generation };
   }
 
   /** @param {string} name */

@@ -9,7 +9,7 @@ use super::verdicts::{
 };
 use crate::commands::{RunCommand, ScenarioCommand, with_variant};
 use pessimist_check::{Claim, Judge, Measure, Property, Question, Ruling, Skip, Verdict, Violation};
-use pessimist_explain::{Judgement, Posed, Printed, Report, RunIndex, Standing, Story, StoryInput, Subject};
+use pessimist_explain::{Posed, Printed, Report, RunIndex, Story, StoryInput};
 use pessimist_explore::{leader_note, regression_note};
 use pessimist_node::{EventId, Fact, Fault};
 use pessimist_scenario::{
@@ -185,10 +185,6 @@ impl TerminalStory<'_> {
         let has_texts = input.intro.is_some() || scenario.look.is_some();
         input.chapter = self.chapter.filter(|_| has_texts).map(str::to_owned);
         input.verdicts = judgements(scenario, rulings, opened, verbose);
-        if let Some(panic) = opened.session.panic() {
-            let reason = format!("the protocol's code fails at {}", panic.event);
-            input.verdicts.push(Judgement::new(Standing::Broken, Subject::Claim, reason));
-        }
         // A scenario without an introduction is probably read by its author, who wants to know that its expectations were judged.
         if input.intro.is_none() && !verbose {
             input.verdicts.extend(own_tests(scenario, rulings));

@@ -55,6 +55,10 @@ pub fn judgements(
 
     let mut all = described(&results, opened, verbose);
     all.extend(absent_failures(scenario, rulings));
+    if let Some(panic) = opened.session.panic() {
+        let reason = format!("the protocol's code fails at {}", panic.event);
+        all.push(Judgement::new(Standing::Broken, Subject::Claim, reason));
+    }
     all
 }
 
