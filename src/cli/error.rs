@@ -3,8 +3,10 @@
 use crate::arguments::Color;
 use crate::output::message;
 use pessimist_explore::sweep::Trouble;
+use pessimist_explore::{Conclusion, Scorecard};
 use pessimist_report::unfinished;
 use pessimist_scenario::{Diagnostic, Failure, Scenario};
+use pessimist_trace::{hung, plain};
 use std::fmt::Display;
 use std::io::ErrorKind;
 use std::path::Path;
@@ -21,7 +23,7 @@ pub enum Exit {
     Usage = 2,
     /// The scenario or another input file is invalid.
     Wrong = 3,
-    /// A limit was reached before a verdict.
+    /// There is no verdict: something had nothing to judge, or a limit was reached first.
     Undecided = 4,
     /// Pessimist itself has a bug.
     Bug = 70,
@@ -32,6 +34,18 @@ pub enum Exit {
 impl From<Exit> for ExitCode {
     fn from(exit: Exit) -> ExitCode {
         ExitCode::from(exit as u8)
+    }
+}
+
+/// Returns the exit code of a command that gives a verdict. If there is none, prints a summary of what is missing.
+pub fn exit_after(card: &Scorecard) -> Exit {
+    match card.conclude() {
+        Conclusion::Held => Exit::Met,
+        Conclusion::Broken => Exit::Broken,
+        Conclusion::NotJudged(summary) => {
+            message!("{}", hung("NO VERDICT  ", &plain(&summary)).join("\n"));
+            Exit::Undecided
+        }
     }
 }
 

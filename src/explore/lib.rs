@@ -28,9 +28,10 @@ pub mod sweep;
 mod verdict;
 
 pub use failure::{
-    CutOff, EndedRun, Grounds, NamedClaim, NoVerdict, Purpose, Repeatable, RunFailure, RunOutcome, Unjudged,
-    broken_guarantees, cut_off, first_violation, has_checked_nothing, is_endless, leader_note, needed_end,
-    outcome_of, shown_claims, test_notes, unexpected, unjudged, without_expectations,
+    Conclusion, CutOff, EndedRun, Grounds, NamedClaim, NoVerdict, Purpose, Repeatable, RunFailure, RunOutcome,
+    Scorecard, Unjudged, Vigilance, broken_guarantees, cut_off, first_violation, has_checked_nothing,
+    has_nothing_to_check, is_endless, leader_note, needed_end, outcome_of, shown_claims, test_notes, unexpected,
+    unjudged, without_expectations,
 };
 pub use first_failure::{first_failing_seed, lowest_failing};
 pub use found_run::{add_ignored_arrivals, failed_claim};
@@ -43,4 +44,4 @@ pub use regression::{FoundBy, Retest, RetestError, needs_retest, regression_note
 pub use search::{Ended, Found, Limits, Looked, Marks, Options, Report, SearchStrategy, Trouble, search};
 pub use sweep::mark::{ProcessMark, ProgramMark};
 pub use sweep::program_files::ProgramFiles;
-pub use verdict::{Searched, Verdict, has_judged_nothing, is_undecided, limits_of, marks_in, marks_of};
+pub use verdict::{Searched, Verdict, has_judged_nothing, limits_of, marks_in, marks_of};

@@ -1,8 +1,8 @@
 //! The verdicts of a search about each promise and goal, and whether they match the scenario's expectations.
 
-use super::{Ended, Limits, Marks, Report};
+use super::{Ended, Limits, Marks, Report, Scorecard};
 use pessimist_check::watch::{Goal, Wanted, judged_condition};
-use pessimist_check::{Claim, Property, unseen};
+use pessimist_check::{Claim, Property, Ruling, unseen};
 use pessimist_condition::NO_INSTANCE;
 use pessimist_explain::Standing;
 use pessimist_scenario::{Exploration, Scenario};
@@ -32,16 +32,6 @@ pub fn has_judged_nothing(searched: Searched<'_>) -> bool {
         && searched.unjudged_conditions().len() == invariants.len()
         && searched.unjudged_ends().len() == ends.len()
         && !(0..goals.len()).any(is_judged)
-}
-
-/// Returns whether a search is neither a failure nor a success: it has judged nothing, or not all that must hold.
-pub fn is_undecided(scenario: &Scenario, searched: Searched<'_>) -> bool {
-    let unjudged = searched.unjudged();
-    let is_unjudged =
-        |claim: &Claim| matches!(claim, Claim::Holds(it) if it.parts().iter().all(|part| unjudged.contains(part)));
-    has_judged_nothing(searched)
-        || searched.report.found.is_none() && !searched.unjudged_ends().is_empty()
-        || searched.is_as_expected() && scenario.expect.iter().any(|it| is_unjudged(&it.claim))
 }
 
 /// The verdict about one promise or goal.
@@ -209,32 +199,67 @@ impl<'a> Searched<'a> {
         }
     }
 
+    /// Returns what the search has judged of this scenario.
+    pub fn scorecard(self, scenario: &Scenario) -> Scorecard {
+        if has_judged_nothing(self) {
+            return Scorecard::default();
+        }
+
+        let mut card = Scorecard::default();
+        if self.report.found.is_none() {
+            for goal in self.unjudged_ends() {
+                card.add(goal, Ruling::Undecided);
+            }
+        }
+        for condition in self.unjudged_conditions() {
+            card.add(condition, Ruling::NothingToJudge);
+        }
+
+        // A property that only the field `explore` names may have nothing to judge, but not one that is expected to hold.
+        for expectation in scenario.expect.iter().chain(&self.exploration.expect) {
+            if self.has_nothing_to_judge(&expectation.claim) {
+                card.add(&expectation.text, Ruling::NothingToJudge);
+            }
+        }
+
+        card.add("the search", if self.has_failed() { Ruling::Broken } else { Ruling::Held });
+        card
+    }
+
     /// Returns whether the result is as the scenario expects. If the scenario expects nothing, returns whether
     /// nothing was found.
     pub fn is_as_expected(self) -> bool {
-        let is_true = |claim: &Claim| self.is_true(claim);
-        let found = self.report.found.is_some();
-        let Exploration { wanted, invariants, .. } = self.exploration;
-        let is_shown = wanted.always.iter().any(|it| self.is_broken(*it) && self.expects_broken(*it))
-            || invariants.iter().any(|it| self.is_false(it.text()) && self.expects_false(it.text()));
-        // A goal may be farther from the start than the failing run that ended the search.
-        let goals =
-            self.report.ended == Ended::Found || (0..self.exploration.goals.len()).all(|goal| self.is_reached(goal));
         let expect = &self.exploration.expect;
-        expect.iter().all(|expectation| is_true(&expectation.claim))
-            && (!found || is_shown)
-            && goals
-            && (found || self.unjudged_ends().is_empty())
+        !self.has_failed()
+            && !expect.iter().any(|expectation| self.has_nothing_to_judge(&expectation.claim))
+            && (self.report.found.is_some() || self.unjudged_ends().is_empty())
             && !(expect.is_empty() && has_judged_nothing(self))
             && self.unjudged_conditions().is_empty()
+    }
+
+    /// Returns whether the search has found a failure that was not expected, or has missed a goal or an expected failure.
+    fn has_failed(self) -> bool {
+        let Exploration { wanted, invariants, goals, expect, .. } = self.exploration;
+        let is_shown = wanted.always.iter().any(|it| self.is_broken(*it) && self.expects_broken(*it))
+            || invariants.iter().any(|it| self.is_false(it.text()) && self.expects_false(it.text()));
+
+        // A goal may be farther from the start than the failing run that ended the search.
+        let misses_a_goal = self.report.ended != Ended::Found && !(0..goals.len()).all(|goal| self.is_reached(goal));
+
+        self.report.found.is_some() && !is_shown
+            || misses_a_goal
+            || expect.iter().any(|it| !self.is_true(&it.claim) && !self.has_nothing_to_judge(&it.claim))
+    }
+
+    fn has_nothing_to_judge(self, claim: &Claim) -> bool {
+        let unjudged = self.unjudged();
+        matches!(claim, Claim::Holds(property) if property.parts().iter().all(|part| unjudged.contains(part)))
     }
 
     fn is_true(self, claim: &Claim) -> bool {
         match claim {
             Claim::Holds(property) => {
-                let unjudged = self.unjudged();
-                !property.parts().iter().any(|part| self.is_broken(*part))
-                    && !property.parts().iter().all(|part| unjudged.contains(part))
+                !property.parts().iter().any(|part| self.is_broken(*part)) && !self.has_nothing_to_judge(claim)
             }
             Claim::Violated(property) => property.parts().iter().any(|part| self.is_broken(*part)),
             Claim::Always(invariant) => !self.is_false(invariant.that.trim()),

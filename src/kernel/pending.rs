@@ -25,13 +25,9 @@ pub fn pending_repairs<N: Node>(world: &World<N>) -> Vec<(RuleId, SimTime)> {
 }
 
 /// Returns the timers that are set, the messages in flight and the ends of faults, each with the event that has caused it and the time
-/// at which it is due. Returns none unless the run has gone on past its planned end: see [`running_on`](crate::running_on).
+/// at which it is due.
 pub fn pending_waits<N: Node>(world: &World<N>) -> Vec<(EventId, SimTime)> {
     let mut waits = Vec::new();
-    if world.plan().calm_from.is_none() {
-        return waits;
-    }
-
     for process in &world.processes {
         let timers = process.timers.set().into_iter();
         waits.extend(timers.map(|(slot, due)| (process.timers.get(slot).cause, due.time())));

@@ -84,7 +84,7 @@ pub use run::excerpt::{ChangeForm, Excerpt};
 pub use run::handlers::{Handlers, called_handlers};
 pub use run::live::{LiveRun, Sent, resumable};
 pub use run::located::Located;
-pub use run::longer::LongerRuns;
+pub use run::longer::{LongerRuns, events_to_go_on};
 pub use run::model::Model;
 pub use run::needed::guess::guess_causes;
 pub use run::needed::{Effect, blame_of, count_faults_from_start, find_causes, is_matching_send};

@@ -33,7 +33,7 @@ fn fails_too(bug: &Registry, solution: &Registry, small: &Shrunk) -> Option<Stri
     // A run ends with a violation of safety, even if other work is under way. Then the solution may finish that work.
     if ends_at_its_violation(&scenario, wrong.as_ref()) {
         let wish = expected_failure(&scenario.expect[0].claim).unwrap();
-        repeatable.finish(&mut judged, &[(wish, String::new())]);
+        repeatable.finish(&mut judged, &[(wish, String::new())], pessimist_explore::Vigilance::Quick);
     }
 
     // The shrunk scenario expects the failure.

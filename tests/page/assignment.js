@@ -48,7 +48,7 @@ async function watchFailure() {
 /** Checks that many seeds give no good verdict if they have tested nothing. The skeleton answers no call. */
 async function tryEmptyRuns() {
   const path = 'scenarios/calm.ron', calm = inPage('work').files[path];
-  for (const [expect, lack] of [['expect: [Holds(Linearizable)],', 'had nothing to judge'], ['', 'has no list']]) {
+  for (const [expect, lack] of [['expect: [Holds(Linearizable)],', 'had nothing to judge'], ['', 'nothing was checked']]) {
     inPage('work').write({ [path]: calm.replace(/expect: \[[^]*?\],\n/, expect) });
     button('Try 200 seeds').click();
     await until(`the message "${lack}"`, () => visible('#wrong')?.textContent.includes(lack), 60);

@@ -7,7 +7,7 @@ use pessimist::node::{EventId, Fact, SimSpan, SimTime};
 use pessimist::scenario::{Registry, Runner, Scenario};
 use pessimist_check::Ruling;
 use pessimist_explore::experiments::later_end;
-use pessimist_explore::{Grounds, NoVerdict, Purpose, Repeatable, RunOutcome};
+use pessimist_explore::{Conclusion, Grounds, NoVerdict, Purpose, Repeatable, RunOutcome, Scorecard, Vigilance};
 #[cfg(feature = "programs")]
 use pessimist_program::Program;
 use pessimist_report::comes_up;
@@ -295,7 +295,7 @@ fn last_step(session: &mut dyn Session, time: SimTime) -> Option<Value> {
 /// Returns each failing seed with its reason. If none fails, but some have no verdict or none has tested an expectation, returns an error.
 fn failing_seeds(scenario: &Scenario, runner: &dyn Runner, seeds: u32) -> Result<Value, String> {
     let mut failures = Vec::new();
-    let mut first_open = None;
+    let mut card = Scorecard::default();
     let mut grounds = Grounds::new(scenario, Purpose::Sweep);
 
     for seed in 0..seeds {
@@ -304,25 +304,33 @@ fn failing_seeds(scenario: &Scenario, runner: &dyn Runner, seeds: u32) -> Result
             Ok(run) => run,
             Err(failure) => {
                 failures.push(json!([seed, failure.to_string()]));
+                card.add("a seed", Ruling::Broken);
                 continue;
             }
         };
 
-        let outcome = Repeatable { scenario, runner, seed: seed.into() }.finish(&mut run, &[]);
-        let why = outcome.describe(scenario, &run).unwrap_or_default();
+        let vigilance = Vigilance::for_seed(seed.into(), 0);
+        let outcome = Repeatable { scenario, runner, seed: seed.into() }.finish(&mut run, &[], vigilance);
         grounds.add(scenario, &run);
-        match outcome {
-            RunOutcome::Held | RunOutcome::NotJudged(NoVerdict::NothingToJudge(_)) => {}
-            RunOutcome::NotJudged(_) => first_open = first_open.or(Some(format!("seed {seed} is {why}"))),
-            RunOutcome::Broken(_) => failures.push(json!([seed, why])),
-        }
+
+        let ruling = match outcome {
+            // One seed may give an expectation nothing to judge. `grounds` notices if all do.
+            RunOutcome::Held | RunOutcome::NotJudged(NoVerdict::NothingToJudge(_)) => Ruling::Held,
+            RunOutcome::NotJudged(NoVerdict::NothingChecked) => continue,
+            RunOutcome::NotJudged(_) => Ruling::Undecided,
+            RunOutcome::Broken(_) => {
+                failures.push(json!([seed, outcome.describe(scenario, &run)]));
+                Ruling::Broken
+            }
+        };
+        card.add(&format!("seed {seed}"), ruling);
     }
 
-    let lack = match grounds.unjudged().first() {
-        _ if !failures.is_empty() => None,
-        _ if first_open.is_some() => first_open,
-        Some(index) => Some(format!("{} had nothing to judge in any of them", scenario.expect[*index].text)),
-        None => scenario.expect.is_empty().then(|| "the scenario has no list `expect`".to_owned()),
-    };
-    lack.map_or(Ok(failures.into()), |lack| Err(format!("The {seeds} seeds give no verdict: {lack}.")))
+    for index in grounds.unjudged() {
+        card.add(&scenario.expect[*index].text, Ruling::NothingToJudge);
+    }
+    match card.conclude() {
+        Conclusion::Held | Conclusion::Broken => Ok(failures.into()),
+        Conclusion::NotJudged(summary) => Err(format!("The {seeds} seeds give no verdict: {summary}.")),
+    }
 }

@@ -89,7 +89,7 @@ pub struct RunDetails {
     pub pending_repairs: Vec<(usize, SimTime)>,
     /// The last arrival of the messages that have been in flight for half of the run, if there are any.
     pub slow_message: Option<SimTime>,
-    /// For a run that has gone on past its planned end: the time at which an old timer, message or fault is due, if one still is.
+    /// The time at which an old timer, message or fault is due, if one still is.
     pub old_wait: Option<SimTime>,
     /// The entries of the scenario that came late or never, because a fault had to wait for a leader.
     pub held_up: HeldUp,

@@ -1,7 +1,7 @@
 //! `explore`: searches every order of events in a small scenario, up to a limit.
 
 use crate::arguments::Plain;
-use crate::error::{CliError, Exit};
+use crate::error::{CliError, Exit, exit_after};
 use crate::files::input::load_by_name;
 use crate::files::regression::TestOption;
 use crate::files::sink::{free_name, write_file};
@@ -15,8 +15,8 @@ use pessimist_check::{Claim, Invariant};
 use pessimist_explain::headed;
 use pessimist_explore::shrink::{found_boots, found_steps};
 use pessimist_explore::{
-    Ended, Found, FoundBy, Limits, Looked, Options, SearchStrategy, add_ignored_arrivals, failed_claim, is_undecided,
-    limits_of, marks_in, missing_field, result_omissions, search, search_omissions,
+    Ended, Found, FoundBy, Limits, Looked, Options, SearchStrategy, add_ignored_arrivals, failed_claim, limits_of,
+    marks_in, missing_field, result_omissions, search, search_omissions,
 };
 use pessimist_kernel::search::{Arrivals, Bounds, Flaw};
 use pessimist_report::search::SearchReport;
@@ -208,15 +208,10 @@ pub fn explore(invocation: &Invocation, explore: &Explore) -> Result<Exit, CliEr
             print(&lines.join("\n"))?;
         }
     }
-    Ok(if report.ended == Ended::Interrupted {
-        Exit::Interrupted
-    } else if is_undecided(&scenario, output.searched()) {
-        Exit::Undecided
-    } else if output.searched().is_as_expected() {
-        Exit::Met
-    } else {
-        Exit::Broken
-    })
+    if report.ended == Ended::Interrupted {
+        return Ok(Exit::Interrupted);
+    }
+    Ok(exit_after(&output.searched().scorecard(&scenario)))
 }
 
 /// Returns the command that repeats the search, with `more` words.

@@ -45,9 +45,9 @@ pub fn judge(invocation: &Invocation, judge: &Judge) -> Result<Exit, CliError> {
     if prepared.scenario.expect.is_empty() {
         prepared.note_record(&opened);
         print(&offer(&prepared, &opened).join("\n"))?;
-        return Ok(Exit::Undecided);
+    } else {
+        print(&prepared.story_with_notes(&opened, judge.verbose, judge.narrate).join("\n"))?;
     }
-    print(&prepared.story_with_notes(&opened, judge.verbose, judge.narrate).join("\n"))?;
     prepared.exit(&opened)
 }
 

@@ -3,7 +3,7 @@
 use crate::arguments::Plain;
 use crate::commands::grade::{Destination, GradeFormat, report_withheld};
 use crate::commands::sweep::{SweepReport, changed_file, doubt_about_program};
-use crate::error::{CliError, Exit};
+use crate::error::{CliError, Exit, exit_after};
 use crate::files::sink::write_file;
 use crate::files::source;
 use crate::invocation::Invocation;
@@ -80,5 +80,5 @@ fn merge_sweep(invocation: &Invocation, merge: &Merge, files: Vec<(String, Vec<u
     let doubt = doubt_about_program(&header);
     let report = SweepReport { printer: &invocation.printer, header: &header, swept: &swept, in_file: true, doubt };
     report.print(merge.format)?;
-    Ok(report.exit())
+    Ok(exit_after(&swept.scorecard()))
 }

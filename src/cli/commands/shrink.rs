@@ -17,7 +17,8 @@ use pessimist_explain::headed;
 use pessimist_explore::shrink::{self, Extent, Goal, Keep, Shrunk, Stand, up_to_violation, without_negation};
 use pessimist_explore::sweep::Trouble;
 use pessimist_explore::{
-    FoundBy, Purpose, Repeatable, RunOutcome, is_endless, outcome_of, shown_claims, test_notes, unjudged,
+    FoundBy, Purpose, Repeatable, RunOutcome, Vigilance, has_checked_nothing, is_endless, outcome_of, shown_claims,
+    test_notes, unjudged,
 };
 use pessimist_maelstrom::with_listed_delays;
 use pessimist_node::EventId;
@@ -30,7 +31,7 @@ use std::path::PathBuf;
 
 #[derive(Args, Debug)]
 #[command(
-    after_help = "The exit status is 0 if the run was minimized, and 1 if it does not fail. After an interruption it is 130, and the \
+    after_help = "The exit status is 0 if the run was minimized, 1 if it does not fail, and 4 if it has no verdict. After an interruption it is 130, and the \
     result is the smallest scenario so far."
 )]
 pub struct Shrink {
@@ -144,7 +145,11 @@ fn finished_run(
         failed => return Ok(failed),
     };
 
-    Repeatable { scenario, runner: runner.as_ref(), seed }.finish(&mut run, &shown_claims(scenario));
+    Repeatable { scenario, runner: runner.as_ref(), seed }.finish(
+        &mut run,
+        &shown_claims(scenario),
+        Vigilance::Thorough,
+    );
     let Some(found) = run_details(&run.judge).too_short.first() else { return Ok(Ok(run)) };
     if matches!(goal(shrink, scenario, &run), Ok(Some(_))) {
         return Ok(Ok(run));
@@ -222,12 +227,15 @@ fn goal(shrink: &Shrink, scenario: &Scenario, judged: &CheckedRun) -> Result<Opt
     });
     match (wrong.or(shown), unjudged(scenario, judged).first()) {
         (None, Some((index, why))) => Err(CliError::Message(
-            Exit::Broken,
+            Exit::Undecided,
             format!(
                 "this run breaks no expectation: there is nothing to shrink\nNOT JUDGED  {}: {why}",
                 scenario.expect[*index].text
             ),
         )),
+        (None, None) if has_checked_nothing(scenario, judged.into()) => {
+            Err(CliError::Message(Exit::Undecided, "this run checks nothing: there is nothing to shrink".to_owned()))
+        }
         (goal, _) => Ok(goal),
     }
 }

@@ -2,12 +2,12 @@
 
 use super::PreparedRun;
 use super::recorded::Source;
-use crate::error::{CliError, Exit};
+use crate::error::CliError;
 use crate::files::service_log::{self, ServiceLogOptions};
 use crate::files::source;
 use crate::invocation::Invocation;
 use crate::output::{CommandPrinter, for_others};
-use pessimist_check::{Property, Ruling, Verdict};
+use pessimist_check::Property;
 use pessimist_explain::distinct;
 use pessimist_import::service_log::ServiceLog;
 use pessimist_node::Group;
@@ -112,15 +112,4 @@ impl LoggedRun {
 
 pub fn not_a_trace() -> CliError {
     CliError::usage("the log of a service cannot be written or compared as a trace: it has no scenario to run again")
-}
-
-/// Returns the exit code. A promise with nothing to judge neither passes nor counts as broken.
-pub fn exit(rulings: &[(Ruling, Verdict)]) -> Exit {
-    if rulings.iter().any(|(ruling, _)| *ruling == Ruling::Broken) {
-        Exit::Broken
-    } else if rulings.iter().all(|(ruling, _)| *ruling == Ruling::Held) {
-        Exit::Met
-    } else {
-        Exit::Undecided
-    }
 }

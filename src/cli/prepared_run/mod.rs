@@ -304,19 +304,21 @@ impl PreparedRun {
         CliError::Message(Exit::Undecided, text)
     }
 
-    /// Opens the run, and writes it as a trace.
+    /// Opens the run, [finishes](PreparedRun::finish) it, and writes it as a trace.
     pub fn write_trace(&self, mut out: Sink) -> Result<RecordedRun, CliError> {
         if self.log().is_some() {
             return Err(logged::not_a_trace());
         }
         if let Some(record) = self.record() {
-            let opened = self.open(Lines::None)?;
+            let opened = self.open_and_finish(Lines::None)?;
             record.file.write(out)?;
             return Ok(opened);
         }
         writeln!(out, "{}", trace_file::header(&self.scenario))?;
         let lines = trace_file::HashedLines::new(Box::new(out.clone()));
-        let opened = self.open(Lines::Json(Digest::default(), Box::new(lines.clone())))?;
+
+        // The reader of the trace may not have the program, so the footer needs the verdicts that only a longer run gives.
+        let opened = self.open_and_finish(Lines::Json(Digest::default(), Box::new(lines.clone())))?;
         let footer = trace_file::footer(opened.session.as_ref(), &lines, &self.rulings(&opened));
         writeln!(out, "{footer}")?;
         Ok(opened)

@@ -3,6 +3,7 @@
 use super::logged::LoggedRun;
 use crate::error::CliError;
 use pessimist_check::{Claim, Measures, Meter, Ruling, Verdict};
+use pessimist_explore::Scorecard;
 use pessimist_report::with_variant;
 use pessimist_scenario::{CheckedRun, Failure, Progress, RecordedRun, Rerun, Runner, Scenario, Unopened, reopen};
 use pessimist_trace::{EventKind, Lines, RecordedVerdict, TraceFile, recorded_log_line};
@@ -169,21 +170,22 @@ impl RecordedTrace {
         if recorded.len() != judged.len() {
             return judged;
         }
-        let ruling = |was: &RecordedVerdict| match (was.judged, was.holds) {
-            (false, _) => Ruling::NothingToJudge,
-            (true, true) => Ruling::Held,
-            (true, false) => Ruling::Broken,
-        };
         let as_recorded = |(was, (_, now)): (&RecordedVerdict, (Ruling, Verdict))| {
             (ruling(was), Verdict { holds: was.holds, text: was.text.clone(), ..now })
         };
         recorded.iter().zip(judged).map(as_recorded).collect()
     }
 
-    /// Returns whether every recorded expectation was met, if this release cannot read the expectations.
-    pub fn was_met(&self, readable: usize) -> Option<bool> {
+    /// Returns the scorecard of the recorded verdicts, if this release cannot read the expectations.
+    pub fn unread_scorecard(&self, readable: usize) -> Option<Scorecard> {
         let recorded = self.recorded_verdicts();
-        (recorded.len() != readable && !recorded.is_empty()).then(|| recorded.iter().all(|verdict| verdict.holds))
+        if recorded.len() == readable || recorded.is_empty() {
+            return None;
+        }
+
+        let mut card = Scorecard::default();
+        recorded.iter().for_each(|verdict| card.add(&verdict.claim, ruling(verdict)));
+        Some(card)
     }
 
     fn recorded_verdicts(&self) -> &[RecordedVerdict] {
@@ -212,5 +214,13 @@ impl RecordedTrace {
             )
         };
         recorded.iter().zip(judged).filter(differ).map(describe).collect()
+    }
+}
+
+fn ruling(recorded: &RecordedVerdict) -> Ruling {
+    match (recorded.judged, recorded.holds) {
+        (false, _) => Ruling::NothingToJudge,
+        (true, true) => Ruling::Held,
+        (true, false) => Ruling::Broken,
     }
 }

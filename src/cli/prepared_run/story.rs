@@ -2,28 +2,19 @@
 
 use crate::assumptions::broken_properties;
 use crate::catalog::chapters::chapter_of;
-use crate::error::{CliError, Exit};
+use crate::error::{CliError, Exit, exit_after};
 use crate::prepared_run::PreparedRun;
 use crate::prepared_run::recorded::RecordedTrace;
 use crate::progress::{Progress, interrupted, interruptible};
 use pessimist_check::{Claim, Measures, Meter, Question, Ruling, Verdict, run_details};
 use pessimist_explain::{Frequency, Posed, Printed, headed};
-use pessimist_explore::{NoVerdict, RunOutcome, broken_guarantees, first_violation, needed_end, outcome_of};
+use pessimist_explore::{RunOutcome, Scorecard, first_violation, needed_end, outcome_of};
 use pessimist_maelstrom::Settings;
 use pessimist_node::{EventId, HandlerFailure};
 use pessimist_report::story::{RunSource, TerminalStory};
 use pessimist_report::{comes_up, frequency, questions};
 use pessimist_scenario::{Panic, RecordedRun, Recovery, find_critical_step, is_changed, is_plot};
 use pessimist_trace::{COLUMNS, count_of, describe, wrap};
-
-fn exit_after(outcome: &RunOutcome) -> Exit {
-    match outcome {
-        RunOutcome::Held => Exit::Met,
-        // A protocol that declares no facts must not pass, and a longer run would not help it.
-        RunOutcome::Broken(_) | RunOutcome::NotJudged(NoVerdict::NothingToJudge(_)) => Exit::Broken,
-        RunOutcome::NotJudged(NoVerdict::TooShort(..) | NoVerdict::Stopped) => Exit::Undecided,
-    }
-}
 
 impl PreparedRun {
     /// Returns the ruling on each expectation; for a trace, the recorded one.
@@ -48,9 +39,6 @@ impl PreparedRun {
 
     /// Returns the exit code after this run. If a trace was cut short, the outcome is unknown and this is an error.
     pub fn exit(&self, opened: &RecordedRun) -> Result<Exit, CliError> {
-        if self.log().is_some() {
-            return Ok(super::logged::exit(&self.rulings(opened)));
-        }
         if let Some(cut) = self.record().and_then(RecordedTrace::cut_short) {
             return Err(CliError::wrong(cut));
         }
@@ -58,17 +46,43 @@ impl PreparedRun {
             return Err(self.panicked(opened, panic));
         }
 
-        let Some(record) = self.record_with_verdicts(opened) else {
-            return Ok(exit_after(&outcome_of(&self.scenario, opened)));
-        };
+        // Without a list `expect`, the user has asked only for a story, a trace or a picture. Its note says that nothing was checked.
+        let card = self.scorecard(opened);
+        if card.is_empty() && self.log().is_none() && self.scenario.tree.field("expect").is_none() {
+            return Ok(Exit::Met);
+        }
+        Ok(exit_after(&card))
+    }
 
-        // A trace keeps the verdicts with which it was recorded.
-        let is_met = record.was_met(self.scenario.expect.len()).unwrap_or_else(|| {
-            self.rulings(opened).iter().all(|(_, verdict)| verdict.holds || is_plot(&self.scenario, &verdict.claim))
-                && first_violation(&self.scenario, &opened.judge).is_none()
-                && broken_guarantees(&self.scenario, &opened.judge).is_empty()
-        });
-        Ok(if is_met { Exit::Met } else { Exit::Broken })
+    fn scorecard(&self, opened: &RecordedRun) -> Scorecard {
+        let (scenario, record) = (&self.scenario, self.record_with_verdicts(opened));
+        if record.is_none() && self.log().is_none() {
+            return outcome_of(scenario, opened).scorecard(scenario);
+        }
+
+        // A trace keeps the verdicts with which it was recorded, also if this release cannot read its expectations.
+        if let Some(card) = record.and_then(|record| record.unread_scorecard(scenario.expect.len())) {
+            return card;
+        }
+
+        // A trace without expectations has stored no verdict. A log is checked only for the properties that the user names.
+        if record.is_some() && scenario.expect.is_empty() {
+            return outcome_of(scenario, opened).scorecard(scenario);
+        }
+
+        let mut card = Scorecard::default();
+        for (expectation, (ruling, _)) in scenario.expect.iter().zip(self.rulings(opened)) {
+            if !is_plot(scenario, &expectation.claim) {
+                card.add(&expectation.text, ruling);
+            } else if ruling != Ruling::NothingToJudge {
+                // A run may miss its plot.
+                card.add(&expectation.text, Ruling::Held);
+            }
+        }
+        if record.is_some() && first_violation(scenario, &opened.judge).is_some() {
+            card.add("the run", Ruling::Broken);
+        }
+        card
     }
 
     /// Returns the error for a run in which the protocol's code panicked.

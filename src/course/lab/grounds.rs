@@ -1,13 +1,28 @@
 //! Explains the failures that only a test has: a fault that never happened, a guard that no seed has met, and a leader without a majority.
 
+use super::regressions::Passed;
 use super::short_run::at_option;
 use super::{FailureKind, Finding, Lab, name};
 use pessimist_check::{Judge, UnelectedLeader, skipped_faults};
-use pessimist_explore::Grounds;
-use pessimist_scenario::{CheckedRun, Scenario, describe_skip};
+use pessimist_explore::{Grounds, has_nothing_to_check};
+use pessimist_scenario::{CheckedRun, Scenario, describe_skip, is_regression_test};
 use pessimist_trace::count_of;
 
 impl Lab {
+    /// Returns the result of a test whose runs have not failed. It is no pass if its scenario checks nothing.
+    pub(crate) fn unless_unchecked(&self, file: &str, passed: Passed) -> Result<Passed, Box<Finding>> {
+        let scenario = self.load(file, None)?;
+
+        // A regression test that expects nothing is about an error in the protocol's code.
+        if is_regression_test(&scenario) || !has_nothing_to_check(&scenario, &*self.prepare(&scenario)?) {
+            return Ok(passed);
+        }
+
+        let headline = "not judged: the scenario expects nothing, and no other check applies. Add a list `expect`";
+        let finding = Finding { run: file.to_owned(), headline: headline.to_owned(), ..Finding::default() };
+        Ok(Passed::NotJudged(Box::new(finding)))
+    }
+
     /// Returns the finding for a test whose runs have all missed the same guard or fault. `run` is one of them.
     pub(super) fn missed_plot(&self, scenario: &Scenario, run: &CheckedRun, grounds: &Grounds) -> Box<Finding> {
         match (grounds.missing_fault(), grounds.unmet_guard()) {

@@ -2,7 +2,7 @@
 
 use super::feedback::{ENDS, saved_as};
 use super::short_run::save_run;
-use super::{Finding, Lab, ReplayMethod, cannot_be_run};
+use super::{FailureKind, Finding, Lab, ReplayMethod, cannot_be_run};
 use pessimist_explore::hunt::{self, Find, Hunt};
 use pessimist_explore::sweep::Trouble;
 use pessimist_scenario::{Scenario, describe_skip, hunt_limits};
@@ -46,7 +46,7 @@ impl Lab {
                 self.explain_find(file, &find)?;
                 Err(failure(find.counterexample.what))
             }
-            (None, Some(lack)) if self.most_seeds == u64::MAX => Err(failure(lack)),
+            (None, Some(lack)) if self.most_seeds == u64::MAX => Err(failure(lack).with_kind(FailureKind::NoVerdict)),
             (None, _) => Ok(hunted.doubts),
         }
     }

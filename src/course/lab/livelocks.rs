@@ -3,7 +3,7 @@
 use super::failures::seed_option;
 use super::{Finding, Lab, name};
 use pessimist_check::{Livelock, can_be_lost};
-use pessimist_explore::Repeatable;
+use pessimist_explore::{Repeatable, Vigilance};
 use pessimist_scenario::{Runner, Scenario};
 
 impl Lab {
@@ -18,7 +18,8 @@ impl Lab {
             return Ok(());
         }
 
-        let find = || Repeatable { scenario, runner, seed }.livelocks((&runner.judge(seed).ok()?).into()).pop();
+        let repeatable = Repeatable { scenario, runner, seed };
+        let find = || repeatable.livelocks((&runner.judge(seed).ok()?).into(), Vigilance::Thorough).pop();
         match self.within(&name(scenario, seed), find)? {
             Some(livelock) => Err(Box::new(self.describe_livelock(scenario, seed, &livelock))),
             None => Ok(()),

@@ -9,7 +9,7 @@ use pessimist_scenario::{CheckedRun, Scenario, has_stored_model};
 pub(crate) enum Passed {
     /// The test passes, perhaps with a remark.
     Held(Option<String>),
-    /// A regression test says nothing about its bug.
+    /// The scenario checks nothing, or a regression test says nothing about its bug.
     NotJudged(Box<Finding>),
 }
 

@@ -8,8 +8,9 @@ use super::snapshots::{Files, Snapshot};
 use crate::assignment_folder::AssignmentFolder;
 use crate::assignments::How;
 use crate::lab::predictions::compare_text;
-use crate::lab::{Command, Finding, Hints, Lab, Passed, cannot_be_run, facts};
+use crate::lab::{Command, FailureKind, Finding, Hints, Lab, Passed, cannot_be_run, facts};
 use crate::skeletons::test_list::{Rules, ScriptName, TEST_LIST, TestList};
+use pessimist_check::Ruling;
 use pessimist_node::FactKind;
 use pessimist_program::{Language, Program};
 use std::path::Path;
@@ -42,13 +43,23 @@ pub enum Tested {
     Mispredicted(String, Box<Finding>),
     /// The run is correct, but differs from its accepted snapshot.
     ChangedSnapshot(Box<Finding>),
-    /// A regression test can no longer tell whether its bug is there.
+    /// The scenario checks nothing, or a regression test can no longer tell whether its bug is there.
     NotJudged(Box<Finding>),
     /// The protocol or the scenario has a mistake, or a snapshot cannot be read or accepted.
     Failed(Box<Finding>),
 }
 
 impl Tested {
+    /// Returns the ruling on the protocol. A test that fails because it has shown nothing has found no mistake.
+    pub fn ruling(&self) -> Ruling {
+        match self {
+            Tested::Passed | Tested::Remarked(_) | Tested::NewSnapshot(_) => Ruling::Held,
+            Tested::NotJudged(_) => Ruling::NothingToJudge,
+            Tested::Failed(finding) if finding.kind == FailureKind::NoVerdict => Ruling::NothingToJudge,
+            Tested::Failed(_) | Tested::Mispredicted(..) | Tested::ChangedSnapshot(_) => Ruling::Broken,
+        }
+    }
+
     /// Returns the failure, unless the test has passed.
     pub fn finding(&self) -> Option<&Finding> {
         match self {
@@ -193,12 +204,12 @@ impl Tester<'_> {
 
 fn run_once(lab: &Lab, file: &str) -> Result<Tested, Box<Finding>> {
     let (_, passed) = lab.run_and_retest(file, None)?;
-    Ok(passed.into())
+    Ok(lab.unless_unchecked(file, passed)?.into())
 }
 
 fn sweep(lab: &Lab, file: &str, seeds: u64) -> Result<Tested, Box<Finding>> {
     let remarks = lab.test_seeds(file, 0..seeds)?;
-    Ok(Passed::with_remarks(remarks).into())
+    Ok(lab.unless_unchecked(file, Passed::with_remarks(remarks))?.into())
 }
 
 impl From<Passed> for Tested {

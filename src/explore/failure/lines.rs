@@ -29,6 +29,9 @@ impl NoVerdict {
         let until = SimSpan(needed_end(run.judge).unwrap_or(run.end).0);
         match self {
             NoVerdict::NothingToJudge(index) => RunFailure::Unjudged(index).describe(scenario, run),
+            NoVerdict::NothingChecked => {
+                Unjudged { claim: "the scenario", why: "it requires nothing, and no other check applies" }.to_string()
+            }
             NoVerdict::Stopped if run.over == StopReason::Events => {
                 format!("{STOPPED}at {} s: it has used up its {} events", run.end, scenario.plan.max_events)
             }

@@ -3,73 +3,152 @@
 //! In a livelock, the nodes reach their goal and lose it again, for ever. Whether the goal is true at the end then depends only on
 //! the time of that end. So the run goes on without new faults and requests, and no message is lost or late by chance. If the nodes
 //! still keep losing the goal, nothing but the protocol is left to cause that. `too_short.rs` handles the other case, in which the goal is false at the end.
+//!
+//! The period of a livelock can be far longer than the run. So a continuation is limited by its events, and it waits for each long timer.
 
 use super::EndedRun;
 use super::too_short::{Repeatable, WATCHED_LENGTH, is_lost_again};
 use pessimist_check::{Claim, Judge, Livelock, Property, can_be_lost, losses_of_goal, run_details};
 use pessimist_kernel::StopReason;
 use pessimist_node::{SimSpan, SimTime};
-use pessimist_scenario::{LongerRuns, is_plot};
+use pessimist_scenario::{CheckedRun, LongerRuns, events_to_go_on, is_maelstrom, is_plot};
 
-/// The length of the first continuation, as a multiple of the run's. Our choice: most goals stay true in it, and cost no more.
-const FIRST_LENGTH: u64 = 2;
+/// Maximum number of long timers for which a continuation is prolonged, one after the other. Our choice.
+const MOST_WAITS: usize = 4;
+
+/// The effort that is spent on looking for a livelock.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Vigilance {
+    /// The run always goes on, and far. That costs many times a short run.
+    Thorough,
+    /// The run goes on only if it gives a reason for doubt, and not far. This is for all but the first of many runs.
+    Quick,
+}
+
+impl Vigilance {
+    /// Returns the effort for one seed of a series. Most livelocks do not depend on the seed, so one thorough look finds them.
+    pub fn for_seed(seed: u64, first_seed: u64) -> Self {
+        if seed == first_seed { Vigilance::Thorough } else { Vigilance::Quick }
+    }
+
+    /// Returns the limits of a run's first continuation: its end, and its number of events. All numbers are our choice.
+    fn limits(self, run: EndedRun<'_>) -> (SimTime, u32) {
+        let long_timer = run_details(run.judge).old_wait;
+        let (length, further_events) = match (self, long_timer) {
+            (Vigilance::Thorough, Some(_)) => (1000, 20_000),
+            (Vigilance::Thorough, None) => (1000, 5_000),
+            (Vigilance::Quick, _) => (2, 200),
+        };
+
+        let until = times(run.end, length).max(times(long_timer.unwrap_or(run.end), 2));
+        let events = run.judge.history().now().event.0;
+        (until, events.saturating_mul(2).saturating_add(further_events))
+    }
+}
 
 impl Repeatable<'_> {
     /// Returns the expectations that are true at the end of a run, but whose goal the nodes keep losing if the run goes on.
-    pub fn livelocks(self, run: EndedRun<'_>) -> Vec<Livelock> {
-        let claims = self.scenario.expect.iter().map(|expectation| &expectation.claim);
-        let suspects: Vec<&Claim> =
-            claims.filter(|claim| !is_plot(self.scenario, claim) && may_be_lost_later(claim, run)).collect();
+    pub fn livelocks(self, run: EndedRun<'_>, vigilance: Vigilance) -> Vec<Livelock> {
+        let mut goals = self.goals_in_doubt(run, vigilance);
+        goals.retain(|claim| run.judge.verdict(claim, run.end).holds);
+        self.livelocks_among(&goals, run, vigilance)
+    }
 
-        // A fault that loses messages for ever would be a cause outside the protocol.
-        if suspects.is_empty() || run.judge.has_endless_loss() {
+    /// Returns the required goals that the nodes may lose after the end of a run.
+    pub(crate) fn goals_in_doubt(&self, run: EndedRun<'_>, vigilance: Vigilance) -> Vec<&Claim> {
+        // A schedule has no times, and a node for Maelstrom may run in real time.
+        if run.over != StopReason::Until || self.scenario.plan.schedule.is_some() || is_maelstrom(self.scenario) {
             return Vec::new();
         }
-        self.longer_runs(run).and_then(|longer| livelocks_among(&suspects, run, &longer)).unwrap_or_default()
+
+        let claims = self.scenario.expect.iter().map(|expectation| &expectation.claim);
+        let goals = claims.filter(|claim| is_lasting_goal(claim) && !is_plot(self.scenario, claim));
+        goals.filter(|claim| vigilance == Vigilance::Thorough || may_be_lost_later(claim, run)).collect()
+    }
+
+    /// Returns those of the goals that the nodes keep losing if the run goes on. There are none if the protocol's code then fails.
+    pub(crate) fn livelocks_among(self, goals: &[&Claim], run: EndedRun<'_>, vigilance: Vigilance) -> Vec<Livelock> {
+        // A fault that loses messages for ever would be a cause outside the protocol.
+        if goals.is_empty() || run.judge.has_endless_loss() {
+            return Vec::new();
+        }
+
+        let longer = LongerRuns::new(self.runner, &self.scenario.plan, self.seed, run.judge);
+        let (until, events) = vigilance.limits(run);
+        let mut found = first_losses(goals, run, &longer, until, events);
+        let Some(latest) = found.iter().map(|livelock| livelock.lost_at).max() else { return found };
+
+        // A correct protocol can lose its goal once, as when a lease ends. A livelock needs several periods to show.
+        let Some(watched) = longer.without_chance(times(latest, WATCHED_LENGTH), events_to_go_on(events)) else {
+            return Vec::new();
+        };
+        found.retain(|livelock| keeps_being_lost(&livelock.claim, run, &watched));
+        found
     }
 }
 
-/// Returns `None` if the protocol's code fails in a longer run.
-fn livelocks_among(claims: &[&Claim], run: EndedRun<'_>, longer: &LongerRuns<'_>) -> Option<Vec<Livelock>> {
-    let end = run.end;
-    let first = longer.without_chance(FIRST_LENGTH)?;
-    let lost_again = |claim: &&Claim| {
-        let lost_at = losses_after(&first.judge, claim, end).next()?;
-        Some(Livelock { claim: (*claim).clone(), lost_at })
-    };
-    let mut found: Vec<Livelock> = claims.iter().filter_map(lost_again).collect();
-    if found.is_empty() {
-        return Some(found);
-    }
-
-    let watched = longer.without_chance(WATCHED_LENGTH)?;
-    let is_repeated = |claim: &Claim| losses_after(&watched.judge, claim, end).count() > 1;
-    found.retain(|Livelock { claim, .. }| is_repeated(claim) && is_lost_again(claim, run, &watched));
-    Some(found)
+/// Returns whether a claim needs a state that must last.
+pub(crate) fn is_lasting_goal(claim: &Claim) -> bool {
+    matches!(claim, Claim::Eventually { .. } | Claim::Holds(Property::Convergence)) && can_be_lost(claim)
 }
 
-/// Returns whether a claim is true at the end of a run, and the run gives a reason to doubt that it stays true.
+/// Returns the goals that are lost if the run goes on until this time, or until its long timers have fired.
+fn first_losses(
+    goals: &[&Claim],
+    run: EndedRun<'_>,
+    longer: &LongerRuns<'_>,
+    mut until: SimTime,
+    most_events: u32,
+) -> Vec<Livelock> {
+    let mut found = Vec::new();
+    for _ in 0..=MOST_WAITS {
+        let Some(continued) = longer.without_chance(until, most_events) else { break };
+        for claim in goals {
+            if let Some(&lost_at) = losses_after(&continued.judge, claim, run.end).first() {
+                found.push(Livelock { claim: (*claim).clone(), lost_at });
+            }
+        }
+
+        match run_details(&continued.judge).old_wait {
+            Some(due) if found.is_empty() && continued.over == StopReason::Until => until = times(due, 2),
+            _ => break,
+        }
+    }
+    found
+}
+
+/// Returns whether the nodes lose a goal again and again in a longer run, up to its end.
+fn keeps_being_lost(claim: &Claim, run: EndedRun<'_>, watched: &CheckedRun) -> bool {
+    let losses = losses_after(&watched.judge, claim, run.end);
+    let periods = losses.array_windows().map(|[earlier, later]| later.since(*earlier));
+    let (Some(period), Some(last)) = (periods.max(), losses.last()) else { return false };
+
+    // If the next loss is long overdue, the nodes have settled after all.
+    is_lost_again(claim, run, watched) && watched.end.since(*last).0 / 2 <= period.0
+}
+
+/// Returns whether a run gives a reason to doubt that a goal stays true after its end.
 fn may_be_lost_later(claim: &Claim, run: EndedRun<'_>) -> bool {
-    let is_goal = matches!(claim, Claim::Eventually { .. } | Claim::Holds(Property::Convergence));
-    if !is_goal || !can_be_lost(claim) || run.over != StopReason::Until {
-        return false;
+    // The run shows nothing about the effect of a timer that has been set for most of its time.
+    let details = run_details(run.judge);
+    if details.old_wait.is_some() {
+        return true;
     }
 
-    let has_doubt = match claim {
+    match claim {
         Claim::Eventually { that, .. } => {
             let first_half = Some(SimSpan(run.end.0 / 2));
             let early = Claim::Eventually { that: that.clone(), after: None, within: first_half };
             let is_settled = losses_of_goal(run.judge, claim).is_empty() && run.judge.verdict(&early, run.end).holds;
-            !is_settled || !run_details(run.judge).pending_repairs.is_empty()
+            !is_settled || !details.pending_repairs.is_empty()
         }
         // Each write makes the replicas differ once, so only further losses are a sign.
-        _ => losses_after(run.judge, claim, last_disturbance(run.judge)).count() > 1,
-    };
-    has_doubt && run.judge.verdict(claim, run.end).holds
+        _ => losses_after(run.judge, claim, last_disturbance(run.judge)).len() > 1,
+    }
 }
 
-fn losses_after(judge: &Judge, claim: &Claim, time: SimTime) -> impl Iterator<Item = SimTime> + use<> {
-    losses_of_goal(judge, claim).into_iter().filter(move |loss| *loss > time)
+pub(crate) fn losses_after(judge: &Judge, claim: &Claim, time: SimTime) -> Vec<SimTime> {
+    losses_of_goal(judge, claim).into_iter().filter(|loss| *loss > time).collect()
 }
 
 /// Returns the time of the last request, fault or end of a fault.
@@ -77,4 +156,8 @@ fn last_disturbance(judge: &Judge) -> SimTime {
     let requests = judge.history().operations().map(|call| call.invoked);
     let faults = judge.history().faults().iter().map(|fault| fault.until.unwrap_or(fault.from));
     requests.chain(faults).map(|moment| moment.time).max().unwrap_or(SimTime::ZERO)
+}
+
+fn times(time: SimTime, factor: u64) -> SimTime {
+    SimTime(time.0.saturating_mul(factor))
 }

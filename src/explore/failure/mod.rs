@@ -1,5 +1,6 @@
 //! Decides whether a run has failed, and how. Commands that report on runs ask for the outcome (`outcome.rs`). Hunts, tests and the
-//! search for a shorter run ask with their [`Purpose`]. Searches and proofs judge states instead.
+//! search for a shorter run ask with their [`Purpose`]. Searches and proofs judge states instead. Each command
+//! ends with a [`Scorecard`].
 
 mod checked;
 mod cut_off;
@@ -7,16 +8,20 @@ mod grounds;
 mod lines;
 mod livelock;
 mod outcome;
+mod scorecard;
 mod too_short;
 
 pub(crate) use checked::guarantees;
-pub use checked::{broken_guarantees, has_checked_nothing, without_expectations};
+pub use checked::{broken_guarantees, has_checked_nothing, has_nothing_to_check, without_expectations};
 pub use cut_off::{CutOff, cut_off};
 pub use grounds::{Grounds, leader_note, missed_plot, test_notes, waiting_faults};
 pub(crate) use grounds::{doubt_notes, unmet_guards};
 pub(crate) use lines::{STARVING, STOPPED, TOO_SHORT};
 pub use lines::{Unjudged, unjudged};
+pub use livelock::Vigilance;
+pub(crate) use livelock::{is_lasting_goal, losses_after};
 pub use outcome::{NoVerdict, RunOutcome, outcome_of, shown_claims};
+pub use scorecard::{Conclusion, Scorecard};
 pub use too_short::{NamedClaim, Repeatable, needed_end};
 
 use grounds::unelected;

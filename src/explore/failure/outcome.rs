@@ -2,8 +2,8 @@
 //! [`Repeatable::finish`], so a run has the same outcome in each of them.
 
 use super::too_short::{NamedClaim, Repeatable, has_had_time};
-use super::{EndedRun, Purpose, RunFailure, guarantees, is_endless};
-use pessimist_check::{Claim, Judge, Later, TooShort, run_details, run_details_mut};
+use super::{EndedRun, Purpose, RunFailure, Scorecard, Vigilance, guarantees, has_checked_nothing, is_endless};
+use pessimist_check::{Claim, Judge, Later, Ruling, TooShort, run_details, run_details_mut};
 use pessimist_kernel::StopReason;
 use pessimist_node::SimTime;
 use pessimist_scenario::{
@@ -28,6 +28,23 @@ pub enum NoVerdict {
     TooShort(usize, Later),
     /// The expectation with this index had nothing to judge.
     NothingToJudge(usize),
+    /// The scenario requires nothing, and the run has given no other check anything to judge.
+    NothingChecked,
+}
+
+impl RunOutcome {
+    /// Returns the scorecard of a command that judges only this run.
+    pub fn scorecard(&self, scenario: &Scenario) -> Scorecard {
+        match self {
+            RunOutcome::Held => Scorecard::from_ruling("the run", Ruling::Held),
+            RunOutcome::Broken(_) => Scorecard::from_ruling("the run", Ruling::Broken),
+            RunOutcome::NotJudged(NoVerdict::NothingChecked) => Scorecard::default(),
+            RunOutcome::NotJudged(NoVerdict::NothingToJudge(index)) => {
+                Scorecard::from_ruling(&scenario.expect[*index].text, Ruling::NothingToJudge)
+            }
+            RunOutcome::NotJudged(_) => Scorecard::from_ruling("the run", Ruling::Undecided),
+        }
+    }
 }
 
 /// An [`EndedRun`] whose judge can still learn what a longer run shows.
@@ -42,10 +59,15 @@ impl Repeatable<'_> {
     /// judge learns that. So all later rulings agree with the outcome.
     ///
     /// `shown` are further claims whose rulings the caller shows, such as [`shown_claims`]. They do not change the outcome.
-    pub fn finish<'r>(self, run: impl Into<UnfinishedRun<'r>>, shown: &[NamedClaim]) -> RunOutcome {
+    pub fn finish<'r>(
+        self,
+        run: impl Into<UnfinishedRun<'r>>,
+        shown: &[NamedClaim],
+        vigilance: Vigilance,
+    ) -> RunOutcome {
         let UnfinishedRun { judge, over, end } = run.into();
 
-        let livelocks = self.livelocks(EndedRun { judge, over, end });
+        let livelocks = self.livelocks(EndedRun { judge, over, end }, vigilance);
         run_details_mut(judge).livelocks.extend(livelocks);
 
         // Longer runs cost several times the run, which is too much for a mere note that a long run makes very unlikely.
@@ -76,7 +98,7 @@ impl Repeatable<'_> {
     /// Like [`Repeatable::finish`], for a run that a story or a screen shows. Does nothing if the protocol's code has failed.
     pub fn finish_shown(self, run: &mut RecordedRun) {
         if run.session.panic().is_none() {
-            self.finish(run, &shown_claims(self.scenario));
+            self.finish(run, &shown_claims(self.scenario), Vigilance::Thorough);
         }
     }
 }
@@ -103,6 +125,9 @@ pub fn outcome_of<'a>(scenario: &Scenario, run: impl Into<EndedRun<'a>>) -> RunO
         }
         (Some(RunFailure::Unjudged(index)), None) => RunOutcome::NotJudged(NoVerdict::NothingToJudge(index)),
         (Some(failure), _) => RunOutcome::Broken(failure),
+        (None, None) if has_checked_nothing(scenario, EndedRun { judge, over, end }) => {
+            RunOutcome::NotJudged(NoVerdict::NothingChecked)
+        }
         (None, None) => RunOutcome::Held,
     }
 }

@@ -119,7 +119,7 @@ impl Repeatable<'_> {
     }
 
     /// Returns `None` if the run cannot go on.
-    pub(super) fn longer_runs(&self, run: EndedRun<'_>) -> Option<LongerRuns<'_>> {
+    fn longer_runs(&self, run: EndedRun<'_>) -> Option<LongerRuns<'_>> {
         // A regression test has a calm end already, and a node for Maelstrom may run in real time.
         let can_go_on =
             run.over == StopReason::Until && !is_regression_test(self.scenario) && !is_maelstrom(self.scenario);

@@ -10,8 +10,8 @@ use crate::failure::{EndedRun, Purpose, Repeatable, is_endless};
 use crate::shrink::{Goal, Keep, counted_events};
 use pessimist_check::{Claim, Later, Ruling};
 use pessimist_kernel::{Action, Link, MessageAction, Pattern, Rule, Trigger};
-use pessimist_node::{Cluster, NodeId, SimSpan, SortedMap, SortedSet};
-use pessimist_scenario::{Arrival, Failure, Registry, Scenario};
+use pessimist_node::{Cluster, NodeId, SimSpan, SimTime, SortedMap, SortedSet};
+use pessimist_scenario::{Arrival, Failure, Registry, Runner, Scenario};
 use rand_chacha::rand_core::SeedableRng;
 use std::sync::{Arc, Mutex};
 
@@ -99,6 +99,13 @@ impl Confirmation<'_> {
         (events + events_under_load, find)
     }
 
+    /// Returns the scenario of a plan, and its runner; `None` if a calm end exceeds the longest time that a scenario may have.
+    pub fn prepare(&self, plan: &Plan) -> Option<(Scenario, Box<dyn Runner>)> {
+        let scenario = plan.scenario(self.scenario).ok()?;
+        let runner = self.registry.prepare(&scenario).ok()?;
+        Some((scenario, runner))
+    }
+
     /// Returns whether a claim may wait for operations that a calm end has stopped.
     fn may_need_operations(&self, claim: &Claim) -> bool {
         awaits_condition(claim) && is_open_ended(self.scenario)
@@ -106,8 +113,7 @@ impl Confirmation<'_> {
 
     /// Returns the events of a plan's run, and whether it misses a claim; `None` if the protocol's code fails.
     fn misses(&self, plan: &Plan, claim: &Claim) -> Option<(u64, bool)> {
-        let scenario = plan.scenario(self.scenario).ok()?;
-        let runner = self.registry.prepare(&scenario).ok()?;
+        let (_, runner) = self.prepare(plan)?;
         let run = runner.judge(plan.seed).ok()?;
         let ruling = Purpose::Hunt.ruling(claim, &run.judge, run.end);
         Some((counted_events(&*runner, &run.judge, run.events).into(), ruling == Ruling::Broken))
@@ -118,10 +124,7 @@ impl Confirmation<'_> {
     }
 
     fn run_with_excuses(&self, purpose: Purpose, plan: Plan, is_excused: &mut Excuse<'_>) -> (u64, Option<Find>) {
-        let prepared =
-            plan.scenario(self.scenario).and_then(|scenario| Ok((self.registry.prepare(&scenario)?, scenario)));
-        // A calm end can exceed the longest time that a scenario may have.
-        let Ok((runner, scenario)) = prepared else { return (0, None) };
+        let Some((scenario, runner)) = self.prepare(&plan) else { return (0, None) };
         let runner = runner.noting_handlers();
 
         let (events, failure) = match runner.judge(plan.seed) {
@@ -167,16 +170,15 @@ impl Confirmation<'_> {
         self.with_end(walked, &[Planned::Stop(walked.end)])
     }
 
-    /// Returns the plan whose run is this walk.
-    pub fn plan_of_walk(&self, walked: &Walked) -> Plan {
-        self.plan(walked, &walked.notes.decisions(walked.end), &[Planned::Stop(walked.end)])
+    /// Returns the plan whose run is this walk, and then goes on without further faults until this time.
+    pub fn plan_until(&self, walked: &Walked, until: SimTime) -> Plan {
+        self.plan(walked, &walked.notes.decisions(walked.end), &[Planned::Stop(until)])
     }
 
     /// Continues a walk without further faults. It gets more time than its scenario has only if it needs that.
     pub fn end_calmly(&self, walked: &Walked) -> (u64, Option<Find>) {
         let until = self.scenario.plan.until;
-        let plan = self.plan(walked, &walked.notes.decisions(walked.end), &[Planned::Stop(until)]);
-        let (events, suspicion) = self.run_for(Purpose::Hunt, plan);
+        let (events, suspicion) = self.run_for(Purpose::Hunt, self.plan_until(walked, until));
         let (more, find) =
             suspicion.map_or((0, None), |_| self.with_end(walked, &[Planned::Stop(until), Planned::Calm(until)]));
         (events + more, find)

@@ -9,6 +9,7 @@ use super::calm_ends::{Account, CalmEnds, Rest};
 use super::find::{Confirmation, Find};
 use super::generation::{Generation, Start, Walked};
 use super::goals::Goals;
+use super::livelocks::Livelocks;
 use super::model::Model;
 use super::plan::{Plan, Planned, SEEDS, is_checked, with_ending_calls};
 use super::targets::{Fates, Targets};
@@ -73,6 +74,7 @@ pub fn hunt_with_tuning(
     };
     let tuning = Tuning { ends_workload: tuning.ends_workload && can_end_early(&confirmation), ..tuning };
     let mut hunter = Hunter {
+        livelocks: Livelocks::from_claims(&at_end),
         calm_ends: CalmEnds::new(at_end, tuning),
         confirmation,
         bare: &bare,
@@ -135,6 +137,7 @@ struct Hunter<'a> {
     bare: &'a Scenario,
     bare_runner: &'a dyn Runner,
     calm_ends: CalmEnds<'a>,
+    livelocks: Livelocks<'a>,
     draws: Draws,
     archive: Arc<Archive>,
     grounds: Mutex<Grounds>,
@@ -205,6 +208,7 @@ impl Hunter<'_> {
                 let faults = if fails { Vec::new() } else { vec![Planned::Calm(scenario.plan.until)] };
                 self.spent.seeds += self.keep(self.confirmation.run(Plan { seed: first + number, faults }));
             }
+            self.look_for_livelock(|_| Plan { seed: first + number, faults: Vec::new() });
             if !self.goes_on() {
                 break;
             }
@@ -225,7 +229,7 @@ impl Hunter<'_> {
             let fails = self.count(judged, walked.events)?;
             self.learn(&mut walked);
             if !fails {
-                self.look_for_goals(|confirmation| confirmation.plan_of_walk(&walked));
+                self.look_for_goals(|confirmation| confirmation.plan_until(&walked, walked.end));
             }
             if fails {
                 self.keep(self.confirmation.repeat(&walked));
@@ -236,6 +240,7 @@ impl Hunter<'_> {
                     None => self.end_calmly(&walked, account),
                 }
             }
+            self.look_for_livelock(|confirmation| confirmation.plan_until(&walked, confirmation.scenario.plan.until));
             if !self.goes_on() {
                 break;
             }
@@ -325,6 +330,15 @@ impl Hunter<'_> {
         if self.goals.want_a_run(self.hunted.events) && !self.is_over() {
             let Confirmation { registry, scenario, .. } = self.confirmation;
             self.goals.examine(registry, scenario, &plan(&self.confirmation));
+        }
+    }
+
+    /// Lets the run of a plan go on, if that run belongs to the sample.
+    fn look_for_livelock(&mut self, plan: impl FnOnce(&Confirmation<'_>) -> Plan) {
+        if self.livelocks.want_a_run(self.hunted.events) && !self.is_over() {
+            let find = self.livelocks.examine(&self.confirmation, &plan(&self.confirmation));
+            self.hunted.has_livelock = find.is_some();
+            self.keep((0, find));
         }
     }
 

@@ -8,6 +8,7 @@
 //! | `shapes`, `history`, `archive` | the rare states, at which most walks begin |
 //! | `hunter`, `generation` | the shares of walks, of walks with a calm end, and of the scenario's own runs |
 //! | `calm_ends` | the claims that only the end of a run can break |
+//! | `livelocks` | the sample of runs that go on, to see whether their goals last |
 //! | `workload` | the early end of the clients' operations |
 //! | `goals` | the sample of runs in which the goals of `sometimes` are judged |
 //! | `targets` | the faults that never happen, because they find no target |
@@ -25,6 +26,7 @@ mod generation;
 mod goals;
 mod history;
 mod hunter;
+mod livelocks;
 mod model;
 mod plan;
 mod position;
@@ -80,6 +82,8 @@ pub struct Hunted {
     pub is_interrupted: bool,
     /// The failing run, if one was found.
     pub find: Option<Find>,
+    /// Whether that run ends within a livelock.
+    pub has_livelock: bool,
     /// The indexes of the expectations that the hunt does not check, and of the others that no run has judged.
     pub unchecked: Vec<usize>,
     pub unjudged: Vec<usize>,

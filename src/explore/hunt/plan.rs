@@ -44,6 +44,8 @@ pub enum Planned {
     Calm(SimTime),
     /// Faults stop at this time, and the run goes on with its workload.
     CalmUnderLoad(SimTime),
+    /// The run ends at this time, instead of the usual one of a calm end.
+    End(SimTime),
 }
 
 /// One decision of a walk.
@@ -85,7 +87,9 @@ impl Planned {
     pub fn written(&self) -> String {
         match self {
             Planned::Fault(text) => text.clone(),
-            Planned::Stop(time) | Planned::Idle(time, _) => format!("(at: \"{}\", do: Mark)", SimSpan(time.0)),
+            Planned::Stop(time) | Planned::Idle(time, _) | Planned::End(time) => {
+                format!("(at: \"{}\", do: Mark)", SimSpan(time.0))
+            }
             Planned::Calm(time) | Planned::CalmUnderLoad(time) => {
                 format!("(label: {CALM_LABEL:?}, at: \"{}\", do: Mark)", SimSpan(time.0))
             }
@@ -127,6 +131,7 @@ impl Plan {
             match planned {
                 Planned::Fault(text) => added.push(read(text)),
                 Planned::Idle(..) => {}
+                Planned::End(time) => set(&mut tree, "until", &format!("\"{}\"", SimSpan(time.0))),
                 Planned::Stop(time) => tree = for_walk(&tree, scenario, *time),
                 Planned::Calm(time) | Planned::CalmUnderLoad(time) => {
                     added.push(read(&planned.written()));

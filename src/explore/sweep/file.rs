@@ -10,6 +10,7 @@ use pessimist_node::SortedMap;
 use pessimist_scenario::Scenario;
 use pessimist_trace::decoded_leniently;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 use std::fmt;
 use std::fs::{File, OpenOptions};
 use std::io::{self, Read, Seek, SeekFrom, Write};
@@ -164,6 +165,8 @@ enum Line {
         block: [u64; 2],
         failing: u64,
         events: u64,
+        #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+        planned: BTreeMap<String, u64>,
         /// The features that only one seed reached, by number, each with the seed.
         #[serde(skip_serializing_if = "Option::is_none")]
         once: Option<Vec<(u64, u64)>>,
@@ -187,6 +190,7 @@ impl Block {
             block: [self.seeds.start, self.seeds.end],
             failing: self.failing.len() as u64,
             events: self.events,
+            planned: self.planned.clone(),
             once: self.reached.as_ref().map(|it| it.once().map(|(feature, seed)| (feature.number(), seed)).collect()),
             often: self.reached.as_ref().map(|it| it.often().map(Feature::number).collect()),
         });
@@ -246,18 +250,19 @@ pub fn read(text: &[u8]) -> Result<Option<(Header, Vec<Block>, usize)>, Refused>
         let damaged = || format!("its line {} is damaged", number + 2);
         match serde_json::from_slice(line).map_err(|_| damaged())? {
             Line::Failing { seed, failure } => failing.push(Failing { seed, what: failure }),
-            Line::Block { block: [start, end], failing: count, events, once, often } => {
+            Line::Block { block: [start, end], failing: count, events, planned, once, often } => {
                 let seeds = due.next().filter(|seeds| *seeds == (start..end)).ok_or_else(damaged)?;
                 let failing = std::mem::take(&mut failing);
                 let reached = reached(once, often, &seeds).ok_or_else(damaged)?;
                 let is_right = failing.len() as u64 == count
                     && failing.is_sorted_by(|a: &Failing, b: &Failing| a.seed < b.seed)
                     && failing.iter().all(|failing| seeds.contains(&failing.seed))
+                    && planned.values().all(|count| *count <= end - start)
                     && reached.is_some() == asked.coverage;
                 if !is_right {
                     return Err(damaged().into());
                 }
-                blocks.push(Block { seeds, events, failing, reached });
+                blocks.push(Block { seeds, events, failing, planned, reached });
                 kept = position;
             }
         }

@@ -5,7 +5,7 @@
 //! merged parts equal the whole sweep, byte for byte.
 //!
 //! A seed that gives an expectation nothing to judge is listed among the failing ones, with [`Unjudged`] lines instead of a failure, so
-//! that the files have one format for both. Such seeds fail the sweep only if every seed gave the same expectation nothing to judge.
+//! that the files have one format for both. The sweep has no verdict if every seed gave the same expectation nothing to judge.
 //! A seed whose run is stopped because it might never end is listed too. It fails only if it has violated safety by then. So is a
 //! seed whose run was too short for an expectation.
 
@@ -21,15 +21,16 @@ pub use file::{Header, Recording, merge, read};
 pub use tally::Tally;
 
 use crate::coverage::Reached;
-use crate::failure::{Repeatable, STARVING, STOPPED, TOO_SHORT};
+use crate::failure::{Repeatable, STARVING, STOPPED, Scorecard, TOO_SHORT, Vigilance};
 use crate::first_failure::judge_in_turns;
 use crate::parallel::in_parallel;
 use crate::{Unjudged, is_endless};
-use pessimist_check::Feature;
+use pessimist_check::{Feature, Ruling};
 use pessimist_kernel::StopReason;
 use pessimist_node::{SimTime, SortedMap};
-use pessimist_scenario::{CheckedRun, Failure, Runner, Scenario};
+use pessimist_scenario::{CheckedRun, Failure, Runner, Scenario, expected_failure};
 use rayon::ThreadPool;
+use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::OnceLock;
 
@@ -126,12 +127,14 @@ impl Failing {
 }
 
 /// A block of seeds after all of them have run.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Block {
     pub seeds: Range<u64>,
     pub events: u64,
     /// The seeds that failed, in order.
     pub failing: Vec<Failing>,
+    /// For each failure that the scenario plans, the number of seeds in which it occurs.
+    pub planned: BTreeMap<String, u64>,
     /// The features that they reached, if coverage was requested.
     pub reached: Option<Reached>,
 }
@@ -144,6 +147,8 @@ pub struct Swept {
     pub events: u64,
     /// The seeds that failed, in order.
     pub failing: Vec<Failing>,
+    /// For each failure that the scenario plans, the number of seeds in which it occurs.
+    pub planned: BTreeMap<String, u64>,
     /// The features that were reached, if coverage was requested.
     pub reached: Option<Reached>,
     /// The number of seeds since the last block that reached something new.
@@ -157,6 +162,9 @@ impl Swept {
         self.seeds += count;
         self.events += block.events;
         self.failing.extend(block.failing);
+        for (failure, seeds) in block.planned {
+            *self.planned.entry(failure).or_default() += seeds;
+        }
         self.quiet += count;
         if let Some(reached) = block.reached
             && self.reached.get_or_insert_default().join(&reached)
@@ -187,9 +195,19 @@ impl Swept {
         gaps.into_values().collect()
     }
 
-    /// Returns whether no seed failed and each expectation was judged for at least one seed.
-    pub fn is_as_expected(&self) -> bool {
-        self.failed().next().is_none() && self.gaps().iter().all(|gap| gap.seeds < self.seeds)
+    /// Returns what the seeds have judged. Some of them may give an expectation nothing to judge, but not all.
+    pub fn scorecard(&self) -> Scorecard {
+        let mut card = Scorecard::default();
+        if self.seeds > 0 {
+            card.add("the seeds", if self.failed().next().is_some() { Ruling::Broken } else { Ruling::Held });
+        }
+        for gap in self.gaps().iter().filter(|gap| gap.seeds == self.seeds) {
+            card.add(gap.claim, Ruling::NothingToJudge);
+        }
+        for stopped in self.stopped() {
+            card.add(&format!("seed {}", stopped.seed), Ruling::Undecided);
+        }
+        card
     }
 }
 
@@ -255,15 +273,11 @@ pub fn sweep(
         }
         let seeds: Vec<u64> = blocks.iter().cloned().flatten().collect();
         let runs = match takes_turns {
-            true => pool.install(|| runs_in_turns(scenario, runner, &seeds, ask)),
+            true => pool.install(|| runs_in_turns(scenario, runner, asked, &seeds, ask)),
             false => in_parallel(Some(pool), seeds.len(), &|index| {
                 let seed = seeds[index];
                 ask().then(|| {
-                    Ok(run(
-                        Repeatable { scenario, runner, seed },
-                        asked.coverage,
-                        run_seed(runner, seed, asked.coverage)?,
-                    ))
+                    Ok(run(Repeatable { scenario, runner, seed }, asked, run_seed(runner, seed, asked.coverage)?))
                 })
             }),
         };
@@ -301,6 +315,7 @@ struct Run {
     failure: Option<String>,
     notes: tally::Notes,
     outcomes: Vec<(String, String)>,
+    planned: Vec<(String, bool)>,
     reached: Option<Reached>,
 }
 
@@ -308,6 +323,7 @@ struct Run {
 fn runs_in_turns(
     scenario: &Scenario,
     runner: &dyn Runner,
+    asked: &Asked,
     seeds: &[u64],
     ask: &(dyn Fn() -> bool + Sync),
 ) -> Vec<Option<Result<Run, Trouble>>> {
@@ -315,15 +331,16 @@ fn runs_in_turns(
     judge_in_turns(runner, seeds.len() as u64, &|number| seeds[number as usize], &|number, judged| {
         let index = number as usize;
         let seed = Repeatable { scenario, runner, seed: seeds[index] };
-        let result = || Ok(run(seed, false, ending(judged.map(|judged| (judged, Vec::new())))?));
+        let result = || Ok(run(seed, asked, ending(judged.map(|judged| (judged, Vec::new())))?));
         !ask() || runs[index].get_or_init(result).is_err()
     });
     runs.into_iter().map(OnceLock::into_inner).collect()
 }
 
-fn run(repeatable: Repeatable<'_>, coverage: bool, ending: Ending) -> Run {
+fn run(repeatable: Repeatable<'_>, asked: &Asked, ending: Ending) -> Run {
     let Repeatable { scenario, seed, .. } = repeatable;
-    let mut reached = coverage.then(Reached::default);
+    let mut reached = asked.coverage.then(Reached::default);
+    let mut planned = Vec::new();
     let mut outcomes = Vec::new();
     let mut stop = None;
     let (events, failure, notes) = match ending {
@@ -337,12 +354,19 @@ fn run(repeatable: Repeatable<'_>, coverage: bool, ending: Ending) -> Run {
                 outcomes = tally::outcomes_of(scenario, &judged);
             }
             let notes = tally::Notes::from_run(scenario, &judged);
-            let outcome = repeatable.finish(&mut *judged, &[]);
+            let outcome = repeatable.finish(&mut *judged, &[], Vigilance::for_seed(seed, asked.seeds.start));
+            planned = planned_failures(scenario, &judged);
             (judged.events, outcome.describe(scenario, &*judged), notes)
         }
         Ending::Panicked(failure) => (0, Some(failure), tally::Notes::default()),
     };
-    Run { seed, stop, events, failure, notes, outcomes, reached }
+    Run { seed, stop, events, failure, notes, outcomes, planned, reached }
+}
+
+/// Returns each failure that a scenario plans, and whether it occurs in this run.
+fn planned_failures(scenario: &Scenario, run: &CheckedRun) -> Vec<(String, bool)> {
+    let planned = scenario.expect.iter().filter(|expectation| expected_failure(&expectation.claim).is_some());
+    planned.map(|it| (it.text.clone(), run.judge.verdict(&it.claim, run.end).holds)).collect()
 }
 
 /// The end of a run that does not stop a sweep or a hunt.
@@ -371,13 +395,16 @@ fn block(
     runs: &mut dyn Iterator<Item = Result<Run, Trouble>>,
 ) -> Result<Option<(Block, Option<Stop>)>, Trouble> {
     let mut stop = None;
-    let mut block = Block { seeds: seeds.clone(), events: 0, failing: vec![], reached: None };
+    let mut block = Block { seeds: seeds.clone(), ..Block::default() };
     for seed in seeds {
         let Some(run) = runs.next().transpose()? else { return Ok(None) };
         debug_assert_eq!(run.seed, seed, "runs come in order");
         stop = stop.or(run.stop);
         block.events += u64::from(run.events);
         block.failing.extend(run.failure.map(|what| Failing { seed, what }));
+        for (failure, occurs) in run.planned {
+            *block.planned.entry(failure).or_default() += u64::from(occurs);
+        }
         if let Some(reached) = run.reached {
             block.reached.get_or_insert_default().join(&reached);
         }

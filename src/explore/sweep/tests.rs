@@ -1,4 +1,5 @@
 use super::*;
+use crate::Conclusion;
 use pessimist_check::Feature;
 
 fn asked(seeds: Range<u64>, number: u64, of: u64) -> Asked {
@@ -31,7 +32,7 @@ fn block(seeds: Range<u64>, reached: &[(u64, u64)]) -> Block {
     let feature = |number| Feature::from_number(number).unwrap();
     let mut all = Reached::default();
     reached.iter().for_each(|(number, seed)| _ = all.add(*seed, &[feature(*number)]));
-    Block { seeds, events: 1, failing: vec![], reached: Some(all) }
+    Block { seeds, events: 1, reached: Some(all), ..Block::default() }
 }
 
 #[test]
@@ -84,10 +85,11 @@ fn seeds_with_nothing_to_judge_are_counted_separately() {
     let some = swept(vec![nothing(0, &[lock]), nothing(1, &[lock, "Not(Noted(\" because \"))"])]);
     let gaps: Vec<_> = some.gaps().iter().map(|gap| (gap.claim.to_owned(), gap.first, gap.seeds)).collect();
     assert_eq!(gaps, [(lock.to_owned(), 0, 2), ("Not(Noted(\" because \"))".to_owned(), 1, 1)]);
-    assert!(some.is_as_expected() && some.failed().next().is_none());
-    assert!(!swept((0..3).map(|seed| nothing(seed, &[lock])).collect()).is_as_expected());
+    assert_eq!(some.scorecard().conclude(), Conclusion::Held);
+    let all = swept((0..3).map(|seed| nothing(seed, &[lock])).collect());
+    assert_eq!(all.scorecard().conclude(), Conclusion::NotJudged(format!("{lock} had nothing to judge")));
     let failed = Failing { seed: 2, what: "BROKEN Ok(\"w\"): w: unknown, ok expected".to_owned() };
     let swept = swept(vec![nothing(0, &[lock]), failed.clone()]);
-    assert!(!swept.is_as_expected());
+    assert_eq!(swept.scorecard().conclude(), Conclusion::Broken);
     assert_eq!(swept.failed().collect::<Vec<_>>(), [&failed]);
 }

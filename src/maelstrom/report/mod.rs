@@ -47,29 +47,29 @@ impl<'a> Report<'a> {
     pub fn new(test: &'a Test, run: &'a TestRun, rulings: Vec<(Ruling, Verdict)>) -> Self {
         let results = Results::new(test, run.opened.session.trace(), run.opened.judge.history());
         let mut reasons = Vec::new();
+        let mut undecided = 0;
         for (ruling, verdict) in &rulings {
             match (ruling, &verdict.claim) {
                 (Ruling::Held, _) => {}
                 (Ruling::Broken, Claim::Holds(property)) => reasons.push(format!("{property} is broken")),
-                (_, Claim::Holds(property)) => reasons.push(format!("{property}: {}", verdict.text)),
+                (_, Claim::Holds(property)) => {
+                    reasons.push(format!("{property}: {}", verdict.text));
+                    undecided += 1;
+                }
                 // The claims about availability and successes follow below, with their exact figures.
                 _ => {}
             }
         }
-        let mut undecided = rulings.iter().filter(|(ruling, _)| *ruling == Ruling::Undecided).count();
         if let Some(share) = test.availability.filter(|share| results.all.ok_fraction() < *share) {
             let (ok, count) = (results.all.ok, results.all.count);
             reasons
                 .push(format!("{ok} of {count} requests succeeded, and --availability asks for {} %", share * 100.0));
         }
         reasons.extend(results.unserved.iter().cloned());
-        // If the test was too short for some type of request, it is not the node's fault that there is nothing to judge.
+        // If the test was too short for some type of request, that is not the node's fault.
         if let Some(request) = results.untried.first().filter(|_| results.unserved.is_empty()) {
             reasons.push(format!("no client has sent any {request}: raise --rate or --time-limit"));
-            let is_unjudged = |(ruling, verdict): &&(Ruling, Verdict)| {
-                *ruling == Ruling::NothingToJudge && matches!(verdict.claim, Claim::Holds(_))
-            };
-            undecided += 1 + rulings.iter().filter(is_unjudged).count();
+            undecided += 1;
         }
         let is_undecided = undecided > 0 && undecided == reasons.len() && run.failure.is_none();
         Report { test, run, rulings, results, reasons, is_undecided }
@@ -79,9 +79,13 @@ impl<'a> Report<'a> {
         self.reasons.is_empty() && self.run.failure.is_none()
     }
 
-    /// Returns whether the test is not valid only because some checks have no verdict.
-    pub fn is_undecided(&self) -> bool {
-        self.is_undecided
+    /// Returns `Undecided` if the test is not valid only because some checks have no verdict.
+    pub fn ruling(&self) -> Ruling {
+        match self.is_valid() {
+            true => Ruling::Held,
+            false if self.is_undecided => Ruling::Undecided,
+            false => Ruling::Broken,
+        }
     }
 
     /// Returns Maelstrom's figures, as `results.edn` has them.

@@ -6,7 +6,8 @@ use crate::story::verdicts::{affirmed, condition_words};
 use pessimist_check::measures::{Figure, Summary};
 use pessimist_check::{Claim, Later, Property, Ruling, Skip, condition_of};
 use pessimist_explore::{
-    NamedClaim, NoVerdict, Repeatable, RunOutcome, broken_guarantees, cut_off, needed_end, shown_claims, unexpected,
+    NamedClaim, NoVerdict, Repeatable, RunOutcome, Vigilance, broken_guarantees, cut_off, needed_end, shown_claims,
+    unexpected,
 };
 use pessimist_node::{SimTime, SortedSet};
 use pessimist_scenario::{CheckedRun, Scenario, expected_failure, is_plot, skip_notes};
@@ -117,7 +118,7 @@ impl Checks {
 
     /// Finishes the judgement of a run of the scenario with this index.
     pub fn check(&self, index: usize, repeatable: Repeatable<'_>, run: &mut CheckedRun) -> Checked {
-        let outcome = repeatable.finish(&mut *run, &self.shown[index]);
+        let outcome = repeatable.finish(&mut *run, &self.shown[index], Vigilance::Quick);
         let (scenario, judge) = (repeatable.scenario, &run.judge);
 
         let mut properties: SortedSet<Property> = unexpected(scenario, judge).map(|it| it.promise).collect();
@@ -166,7 +167,8 @@ impl Checked {
     /// Returns the name of the row that counts this run, if it has no verdict.
     fn row_without_verdict(&self) -> Option<&'static str> {
         match self.outcome {
-            RunOutcome::Held | RunOutcome::Broken(_) => None,
+            // A comparison of measures needs no expectation.
+            RunOutcome::Held | RunOutcome::Broken(_) | RunOutcome::NotJudged(NoVerdict::NothingChecked) => None,
             RunOutcome::NotJudged(NoVerdict::TooShort(_, Later::Starving)) => Some(STARVING.name),
             RunOutcome::NotJudged(NoVerdict::TooShort(..) | NoVerdict::Stopped) => Some(TOO_SHORT.name),
             RunOutcome::NotJudged(NoVerdict::NothingToJudge(_)) => Some(UNJUDGED.name),

@@ -1,7 +1,7 @@
 //! The result of a search for programs.
 
 use super::SearchReport;
-use pessimist_explore::{Ended, Report, Trouble, is_undecided};
+use pessimist_explore::{Conclusion, Ended, Report, Trouble};
 use pessimist_scenario::{Exploration, step_written};
 use serde_json::json;
 
@@ -46,7 +46,7 @@ impl SearchReport<'_> {
             "looked_at_clocks": looked_at_clocks > 0, "found": found,
             "nothing_to_judge": self.unjudged(),
             "not_checked": self.omissions,
-            "met": self.searched().is_as_expected() && !is_undecided(self.scenario, self.searched()),
+            "met": self.searched().scorecard(self.scenario).conclude() == Conclusion::Held,
         });
         if let Some(note) = &self.excluded {
             object["notes"] = json!([note]);

@@ -41,28 +41,29 @@ impl<'a> LongerRuns<'a> {
         })
     }
 
-    /// Returns a run of this multiple of the planned length, in which no message is lost or late by chance after the end.
-    pub fn without_chance(&self, length: u64) -> Option<CheckedRun> {
+    /// Returns a run with these limits, in which no message is lost or late by chance after the planned end.
+    pub fn without_chance(&self, until: SimTime, max_events: u32) -> Option<CheckedRun> {
         let calm_end = CalmSettings { number: 0, has_requests: false, has_fixed_delays: true };
-        self.runner_for(length).judge_calmly(self.seed, self.last_event, calm_end, false)
+        let runner = self.runner_for(until, max_events.min(self.plan.max_events));
+        runner.judge_calmly(self.seed, self.last_event, calm_end, false)
     }
 
     fn run(&self, index: usize) -> Option<&CheckedRun> {
-        self.runs[index].get_or_init(|| self.runner_for(LENGTHS[index]).judge(self.seed).ok()).as_ref()
+        let until = SimTime(self.plan.until.0.saturating_mul(LENGTHS[index]));
+        self.runs[index].get_or_init(|| self.runner_for(until, self.max_events).judge(self.seed).ok()).as_ref()
     }
 
-    fn runner_for(&self, length: u64) -> Box<dyn Runner> {
-        let until = SimTime(self.plan.until.0.saturating_mul(length));
-        self.runner.replanned(Plan { max_events: self.max_events, ..running_on(self.plan, until) })
+    fn runner_for(&self, until: SimTime, max_events: u32) -> Box<dyn Runner> {
+        self.runner.replanned(Plan { max_events, ..running_on(self.plan, until) })
     }
 }
 
 /// Returns the maximum number of events in a continuation of a run that has this many.
-pub(super) fn events_to_go_on(events: u32) -> u32 {
+pub fn events_to_go_on(events: u32) -> u32 {
     events.saturating_mul(EVENTS_FACTOR).saturating_add(FURTHER_EVENTS)
 }
 
-/// Returns the first time at which a timer, a message or the end of a fault is due that has been pending for half of a longer run.
+/// Returns the first time at which a timer, a message or the end of a fault is due that has been pending for half of a run.
 pub(super) fn old_wait<N: Node>(world: &World<N>, judge: &Judge) -> Option<SimTime> {
     let waits = pending_waits(world).into_iter().filter(|(cause, _)| is_old(world, judge, *cause));
     waits.filter(|(cause, due)| !only_gives_up(judge, *cause, *due)).map(|(_, due)| due).min()

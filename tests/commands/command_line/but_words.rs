@@ -4,7 +4,7 @@ use pessimist_testing::{assert_has, finish, pessimist, printed};
 
 fn log(scenario: &str, change: &str) -> String {
     let (status, text) = finish(&mut pessimist(["run", scenario, "--but", change, "--format", "log"]));
-    assert!(status < 2, "{change}: {text}");
+    assert!(matches!(status, 0 | 1 | 4), "{change}: {text}");
     text.lines().filter(|line| line.starts_with('e')).collect()
 }
 

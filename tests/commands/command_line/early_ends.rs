@@ -64,7 +64,7 @@ fn a_later_fault_cannot_excuse_a_failure() {
 fn a_real_failure_counts_beside_an_early_end() {
     let folder = far_member(&format!("{ONE_BROADCAST}, expect: [Holds(BroadcastValidity), AtMost(Sent, 0)]"));
 
-    assert_has(&output(&folder, 1, "run it.ron"), &["NOT JUDGED BroadcastValidity"]);
+    assert_has(&output(&folder, 4, "run it.ron"), &["NOT JUDGED BroadcastValidity"]);
     assert_has(&output(&folder, 1, "sweep it.ron --seeds 0..2"), &["BROKEN AtMost(Sent, 0)"]);
 }
 
@@ -199,7 +199,7 @@ fn a_fault_that_outlasts_a_changed_run_cuts_off_its_measures() {
 fn an_open_call_that_still_has_time_cuts_off_the_measures() {
     let folder = Folder::new("open call");
     let run = "run transactions/in-doubt --variant calm --delay 30ms";
-    assert_has(&output(&folder, 1, run), &["calls are open that still have time"]);
+    assert_has(&output(&folder, 4, run), &["calls are open that still have time"]);
 
     let compare = "compare transactions/in-doubt:calm --loss 0,30% --seeds 0..10";
     assert_has(&output(&folder, 0, compare), &["* 30%", "ENDS EARLY"]);

@@ -161,7 +161,7 @@ fn every_input_can_be_a_pipe() {
         // Both names have the same length, so that lines break at the same words.
         fs::copy(folder.join(file), folder.join("plain-file")).unwrap();
         let (status, expected, error) = run(&folder, &line.replace('X', "plain-file"));
-        assert!(status <= 1, "{line}: {error}");
+        assert!(matches!(status, 0 | 1 | 4), "{line}: {error}");
         let mut piped = command(&folder, &line.replace('X', "/dev/stdin"));
         let mut child = piped.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
         child.stdin.take().unwrap().write_all(&fs::read(folder.join(file)).unwrap()).unwrap();

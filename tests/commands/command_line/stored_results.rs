@@ -48,7 +48,7 @@ fn damaged_files_never_give_a_good_verdict() {
         if let Ok((_, blocks)) = merge(files.iter().map(|text| ("part".to_owned(), text.clone())).collect()) {
             let mut swept = Swept::default();
             blocks.into_iter().for_each(|block| swept.add(block));
-            assert!(!swept.is_as_expected(), "seed {seed}");
+            assert_eq!(swept.scorecard().conclude(), pessimist_explore::Conclusion::Broken, "seed {seed}");
         }
         // A sweep that continues the damaged file refuses it, or runs the lost seeds again.
         if seed < 12 {

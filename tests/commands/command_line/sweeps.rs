@@ -103,7 +103,7 @@ fn a_sweep_counts_seeds_with_nothing_to_judge() {
     std::fs::write(folder.join("none.ron"), scenario("Holds(AcksDurable)", "0.0")).unwrap();
     std::fs::write(folder.join("some.ron"), scenario("Holds(Linearizable)", "0.5")).unwrap();
     let (code, text) = exit_and_stdout(&execute_in(&folder, "sweep none.ron --seeds 0..4"));
-    assert_eq!(code, Some(1), "{text}");
+    assert_eq!(code, Some(4), "{text}");
     assert!(text.starts_with("NOTHING TO JUDGE in every seed  Holds(AcksDurable): "), "{text}");
     assert!(text.contains("0 as expected, 0 not, 4 with nothing to judge"), "{text}");
     let whole = exit_and_stdout(&execute_in(&folder, "sweep some.ron --seeds 0..20 --out whole.jsonl"));

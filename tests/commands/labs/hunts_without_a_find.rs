@@ -97,7 +97,7 @@ fn goals_do_not_change_the_runs_of_a_hunt() {
 
 #[test]
 fn a_hunt_without_expectations_suggests_some() {
-    let printed = expect(&folder("no expectations", ""), 0, "hunt it.ron --runs 2");
+    let printed = expect(&folder("no expectations", ""), 4, "hunt it.ron --runs 2");
     assert_has(&printed, &["no list `expect`", "COULD EXPECT Always(", r#"Always("stays")"#]);
 
     let folder = Folder::new("hunt raft without expectations");

@@ -133,11 +133,12 @@ const ROWS: [Row; 9] = [
     },
     Row {
         expect: "Holds(Agreement)",
-        status: 1,
+        status: 4,
         story: &["NOT JUDGED Agreement: nothing to judge"],
         sweep: "0 not, 2 with nothing to judge;",
         compare: Some("runs_with_nothing_to_judge_percent"),
         verdict: "unjudged",
+        shrink: (4, "nothing to shrink"),
         ..HELD
     },
 ];

@@ -168,7 +168,7 @@ fn a_search_says_what_it_has_left_out() {
     for claims in ["Holds(Agreement)", "Holds(Agreement), Holds(ElectionSafety)"] {
         search(4, r#""s""#, &format!("explore: (timeouts: 0), expect: [{claims}]"), &["NOT JUDGED Agreement"]);
         expect(&folder, 4, "hunt it.ron --runs 1", &["NOT JUDGED Holds(Agreement)"]);
-        expect(&folder, 1, "shrink it.ron", &["nothing to shrink NOT JUDGED Holds(Agreement): nothing to judge"]);
+        expect(&folder, 4, "shrink it.ron", &["nothing to shrink NOT JUDGED Holds(Agreement): nothing to judge"]);
     }
 }
 

@@ -2,7 +2,7 @@
 
 mod model_parser;
 
-use crate::error::{CliError, Exit};
+use crate::error::{CliError, Exit, exit_after};
 use crate::files::packed;
 use crate::files::source::{self, InputFiles};
 use crate::invocation::Invocation;
@@ -11,7 +11,8 @@ use crate::progress::{interrupted, interruptible};
 use crate::shell::quoted;
 use clap::{Args, ValueEnum};
 use pessimist_check::transactions::Isolation;
-use pessimist_check::{Counter, Property, Ruling};
+use pessimist_check::{Counter, Property};
+use pessimist_explore::Scorecard;
 use pessimist_import::history::{
     Check, CheckError, HistoryFile, HistoryReport, Initial, Kind, Mistake, Object, check_schedule, find_history,
     is_schedule,
@@ -194,11 +195,7 @@ pub fn check_history(invocation: &Invocation, check: &CheckHistory) -> Result<Ex
         Format::Json => print(&report.as_json().to_string())?,
         Format::Svg => draw(report.as_ref(), &check.file)?,
     }
-    Ok(match report.ruling() {
-        Ruling::Held => Exit::Met,
-        Ruling::Broken => Exit::Broken,
-        _ => Exit::Undecided,
-    })
+    Ok(exit_after(&Scorecard::from_ruling("the history", report.ruling())))
 }
 
 /// Refuses the options that need values or times, which a schedule does not have.

@@ -3,10 +3,9 @@
 mod exercised;
 
 use super::shrink::{extent, prefix_extent};
-use super::sweep::has_nothing_to_check;
 use crate::arguments::{BinOption, Plain};
 use crate::assumptions::Assumptions;
-use crate::error::{CliError, Exit};
+use crate::error::{CliError, Exit, exit_after};
 use crate::files::input::load_by_name;
 use crate::files::regression::TestOption;
 use crate::files::sink::{free_name, write_file};
@@ -17,11 +16,11 @@ use crate::progress::{Progress, interrupted, interruptible, pool};
 use crate::settings::SettingOptions;
 use clap::Args;
 use exercised::Exercised;
-use pessimist_check::{Claim, State, TRUE_FROM_START, condition_of, has_failed_function, is_true_from_start};
+use pessimist_check::{Claim, Ruling, State, TRUE_FROM_START, condition_of, has_failed_function, is_true_from_start};
 use pessimist_explain::{UNCHECKED_HEAD, UNJUDGED_HEAD, headed};
-use pessimist_explore::Purpose;
 use pessimist_explore::hunt::{self, Find, Hunted, describe_model};
 use pessimist_explore::shrink::{self, Goal, Shrunk, Stand, expected_failure};
+use pessimist_explore::{Purpose, Scorecard, has_nothing_to_check};
 use pessimist_report::with_variant;
 use pessimist_scenario::{
     Expectation, RecordedRun, Registry, Runner, Scenario, describe_skip, exclusion_note, expecting_no_violation,
@@ -37,6 +36,8 @@ const SHRINK_WORK: u64 = 250_000;
 
 /// Number of smaller runs that are tried in any case, however long they are: our choice.
 const SHRINK_TRIES: u64 = 150;
+
+const LIVELOCK: &str = "if the run goes on, the nodes keep reaching and losing this goal: that is a livelock";
 
 const CONDITION_ADVICE: &str =
     "to hunt with a condition in Eventually, write `after: End`. The condition must not read a time.";
@@ -124,7 +125,8 @@ pub fn hunt(invocation: &Invocation, hunt: &Hunt) -> Result<Exit, CliError> {
         _ => exclusion_note(find.map_or(&scenario, |find| &find.scenario), runner.as_ref()),
     };
     let late = find.and_then(|find| find.late_note(small.as_ref().unwrap_or(&find.scenario)));
-    let notes = [excluded, late, hunted.leader_note.clone()];
+    let livelock = hunted.has_livelock.then(|| LIVELOCK.to_owned());
+    let notes = [livelock, excluded, late, hunted.leader_note.clone()];
     let mut notes: Vec<String> = notes.into_iter().flatten().collect();
     if find.is_none() && !hunted.is_interrupted {
         notes.extend(weak_claims(&scenario, &*runner, &hunted.unchecked));
@@ -144,7 +146,7 @@ pub fn hunt(invocation: &Invocation, hunt: &Hunt) -> Result<Exit, CliError> {
         notes,
         assumptions,
         sought,
-        has_nothing_to_check: has_nothing_to_check((&scenario, &*runner), scenario.plan.seed..u64::MAX),
+        has_nothing_to_check: has_nothing_to_check(&scenario, &*runner),
     };
     match hunt.format {
         Plain::Json => print(&report.json().to_string())?,
@@ -176,7 +178,7 @@ pub fn hunt(invocation: &Invocation, hunt: &Hunt) -> Result<Exit, CliError> {
         let other_runs = report.command(hunt.seed.wrapping_add(1), &[]);
         return Err(CliError::interrupted(&format!("{how_far}\nto try other runs:  {other_runs}")));
     }
-    Ok(report.exit())
+    Ok(exit_after(&report.scorecard()))
 }
 
 /// Lets the hunt look for the violations that a lesson shows, if it would otherwise check nothing. Returns their expectations too.
@@ -280,19 +282,27 @@ struct HuntReport<'a> {
 }
 
 impl HuntReport<'_> {
-    fn exit(&self) -> Exit {
+    fn scorecard(&self) -> Scorecard {
         if self.hunted.find.is_some() {
-            Exit::Broken
-        } else if self.has_judged_nothing()
-            || self.has_nothing_to_check
-            || !self.unjudged().is_empty()
-            || !self.hunted.missing_faults.is_empty()
-            || !self.sought.is_empty()
-        {
-            Exit::Undecided
-        } else {
-            Exit::Met
+            return Scorecard::from_ruling("the find", Ruling::Broken);
         }
+
+        let mut card = Scorecard::default();
+        if !self.has_judged_nothing() && !self.has_nothing_to_check {
+            card.add("the runs", Ruling::Held);
+        }
+        for index in &self.hunted.unjudged {
+            let is_waiting = self.hunted.still_waiting.contains(index);
+            let ruling = if is_waiting { Ruling::Undecided } else { Ruling::NothingToJudge };
+            card.add(&self.scenario.expect[*index].text, ruling);
+        }
+        for claim in &self.sought {
+            card.add(claim, Ruling::Undecided);
+        }
+        if !self.hunted.missing_faults.is_empty() {
+            card.add("the effect of a fault that never happened", Ruling::Undecided);
+        }
+        card
     }
 
     fn has_judged_nothing(&self) -> bool {

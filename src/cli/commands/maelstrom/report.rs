@@ -3,11 +3,12 @@
 use super::options::Options;
 use super::recording::{Recorder, Recording, open_with_lines};
 use super::store;
-use crate::error::{CliError, Exit};
+use crate::error::{CliError, Exit, exit_after};
 use crate::files::sink::{write_file, write_to};
 use crate::output::{message, print};
 use crate::prepared_run::PreparedRun;
 use pessimist_explain::headed;
+use pessimist_explore::Scorecard;
 use pessimist_maelstrom::Timing;
 use pessimist_maelstrom::report::store::RESULTS;
 use pessimist_maelstrom::report::{Report, Requests, log};
@@ -42,11 +43,7 @@ pub fn print_and_store(
     let conclusion = report.conclusion(options.test_count.into());
     let lines = [head, report.body(requests), violation, report.warnings(), next, vec![String::new()], conclusion];
     publish(recorder, recording, options, requests, &lines.concat().join("\n"), "")?;
-    Ok(match report.is_valid() {
-        true => Exit::Met,
-        false if report.is_undecided() => Exit::Undecided,
-        false => Exit::Broken,
-    })
+    Ok(exit_after(&Scorecard::from_ruling("the test", report.ruling())))
 }
 
 /// Returns the commands to run next. The report of a violation already has the one for the debugger.

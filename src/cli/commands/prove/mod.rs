@@ -3,7 +3,7 @@
 mod dialogue;
 mod picture;
 
-use crate::error::{CliError, Exit};
+use crate::error::{CliError, Exit, exit_after};
 use crate::files::input::load_by_name;
 use crate::files::sink::{free_name, try_writing, write_file};
 use crate::files::source;
@@ -12,7 +12,9 @@ use crate::output::{message, print};
 use crate::progress::Progress;
 use crate::settings::SettingOptions;
 use clap::{Args, ValueEnum};
+use pessimist_check::Ruling;
 use pessimist_condition::{Formula, Problem};
+use pessimist_explore::Scorecard;
 use pessimist_explore::proof::{MOST_STATES, Prover, Refusal, Verdict, Work};
 use pessimist_report::proof::ProofReport;
 use pessimist_scenario::{Scenario, conditions_in, invariant, nearest, with_another_node};
@@ -117,11 +119,13 @@ pub fn prove(invocation: &Invocation, options: &Prove) -> Result<Exit, CliError>
     }
     attempt.draw(&verdict)?;
     attempt.next(&verdict).map_or(Ok(()), |next| print(&format!("\n{next}")))?;
-    Ok(match verdict {
-        Verdict::Proved => Exit::Met,
-        Verdict::False(_) | Verdict::NotInductive(_) => Exit::Broken,
-        Verdict::Undecided(_) => Exit::Undecided,
-    })
+
+    let ruling = match verdict {
+        Verdict::Proved => Ruling::Held,
+        Verdict::False(_) | Verdict::NotInductive(_) => Ruling::Broken,
+        Verdict::Undecided(_) => Ruling::Undecided,
+    };
+    Ok(exit_after(&Scorecard::from_ruling("the proof", ruling)))
 }
 
 fn conditions(invocation: &Invocation, options: &Prove, scenario: &Scenario) -> Result<Vec<Formula>, CliError> {

@@ -138,7 +138,7 @@ fn print_run(invocation: &Invocation, prepared: &PreparedRun, run: &Run) -> Resu
             opened
         }
     };
-    if matches!(run.format, Format::Log | Format::Jsonl | Format::Edn) {
+    if matches!(run.format, Format::Log | Format::Edn) {
         prepared.finish(&mut opened);
     }
     // These formats have no verdicts, so the reason for the exit status goes to standard error.

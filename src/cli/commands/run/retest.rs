@@ -1,14 +1,15 @@
 //! The end of `run` for a regression test whose stored run no longer fails.
 
 use super::{Format, Run};
-use crate::error::{CliError, Exit};
+use crate::error::{CliError, Exit, exit_after};
 use crate::invocation::Invocation;
 use crate::output::{message, print};
 use crate::prepared_run::PreparedRun;
 use crate::progress::{Progress, interrupted, interruptible, pool};
+use pessimist_check::Ruling;
 use pessimist_explain::{UNJUDGED_HEAD, headed};
 use pessimist_explore::hunt::{Find, GENERATION};
-use pessimist_explore::{EndedRun, Purpose, Retest, RetestError, needs_retest, retest};
+use pessimist_explore::{EndedRun, Purpose, Retest, RetestError, Scorecard, needs_retest, retest};
 use pessimist_scenario::{RecordedRun, has_stored_model};
 use pessimist_trace::{count_of, hung};
 
@@ -19,34 +20,40 @@ pub fn exit(
     prepared: &PreparedRun,
     opened: &RecordedRun,
 ) -> Result<Exit, CliError> {
-    let exit = prepared.exit(opened)?;
-
     // A trace keeps its verdicts, and a run that the user has changed is no longer the test.
     let is_as_stored = prepared.record().is_none() && run.until.is_none() && run.which.but.is_empty();
-    if !is_as_stored || !needs_retest(Purpose::Run, &prepared.scenario, opened) {
-        return Ok(exit);
+    let has_error = opened.session.panic().is_some();
+    if !is_as_stored || has_error || !needs_retest(Purpose::Run, &prepared.scenario, opened) {
+        return prepared.exit(opened);
     }
 
-    let (exit, lines) = match with_progress(invocation, prepared, opened.into())? {
+    let (ruling, lines) = match with_progress(invocation, prepared, opened.into())? {
         Retest::Held { remark: Some(remark), idle } if has_stored_model(&prepared.scenario) => {
             let mut lines = hung("TEST  ", &format!("passed: the stored run does not fail, and {remark}"));
             lines.extend(idle.iter().flat_map(|note| hung("NOTE  ", note)));
-            (Exit::Met, lines)
+            (Ruling::Held, lines)
         }
-        Retest::Held { idle: Some(note), .. } => (Exit::Met, hung("NOTE  ", &note)),
+        Retest::Held { idle: Some(note), .. } => (Ruling::Held, hung("NOTE  ", &note)),
         // The story already has the note about skipped steps.
-        Retest::Held { .. } => return Ok(Exit::Met),
-        Retest::Broken { find, runs } => (Exit::Broken, describe_find(invocation, run, &find, runs)),
-        Retest::NotJudged { why } => (Exit::Undecided, hung(UNJUDGED_HEAD.trim_start(), &why)),
+        Retest::Held { .. } => (Ruling::Held, Vec::new()),
+        Retest::Broken { find, runs } => (Ruling::Broken, describe_find(invocation, run, &find, runs)),
+        Retest::NotJudged { why } => (Ruling::Undecided, hung(UNJUDGED_HEAD.trim_start(), &why)),
     };
 
+    if !lines.is_empty() {
+        show(run, &lines)?;
+    }
+    Ok(exit_after(&Scorecard::from_ruling("the regression test", ruling)))
+}
+
+fn show(run: &Run, lines: &[String]) -> Result<(), CliError> {
     // The other formats are read by programs.
     if run.format == Format::Story && run.out.is_none() {
         print(&format!("\n{}", lines.join("\n")))?;
     } else {
         message!("{}", lines.join("\n"));
     }
-    Ok(exit)
+    Ok(())
 }
 
 fn with_progress(invocation: &Invocation, prepared: &PreparedRun, run: EndedRun<'_>) -> Result<Retest, CliError> {

@@ -8,7 +8,7 @@ pub use mark::files_of;
 
 use crate::arguments::{BinOption, Plain, seeds};
 use crate::assumptions::{Assumptions, broken_properties};
-use crate::error::{CliError, Exit};
+use crate::error::{CliError, Exit, exit_after};
 use crate::files::input::load_by_name;
 use crate::invocation::Invocation;
 use crate::output::{CommandPrinter, message, print};
@@ -20,7 +20,7 @@ use pessimist_check::Property;
 use pessimist_explore::coverage::Reached;
 use pessimist_explore::sweep;
 use pessimist_explore::sweep::{Asked, Block, Ended, Failing, Gap, Header, Part, Recording, Swept, Tally};
-use pessimist_explore::{has_checked_nothing, without_expectations};
+use pessimist_explore::without_expectations;
 use pessimist_scenario::{Runner, Scenario, exclusion_note, is_plot, is_regression_test, unchecked_note};
 use pessimist_trace::layout::GLUE;
 use pessimist_trace::{count_of, hung, plain};
@@ -147,24 +147,8 @@ pub fn sweep(invocation: &Invocation, sweep: &Sweep) -> Result<Exit, CliError> {
         let resume = resume_command(invocation, sweep, &asked, &swept);
         return Err(CliError::interrupted(&format!("{how_far}\nRESUME  {resume}")));
     }
-
-    if report.exit() == Exit::Met && has_nothing_to_check(prepared, asked.seeds) {
-        message!("NOT JUDGED  the guarantees of {} give these runs nothing to check", scenario.protocol.name);
-        return Ok(Exit::Undecided);
-    }
-    Ok(report.exit())
+    Ok(exit_after(&swept.scorecard()))
 }
-
-/// Returns whether a built-in protocol runs without expectations, and none of these seeds gives a guarantee of its boxes anything to judge.
-///
-/// A user's own protocol can have assertions, so its sweep checks something even then.
-pub fn has_nothing_to_check((scenario, runner): (&Scenario, &dyn Runner), seeds: Range<u64>) -> bool {
-    let is_unchecked = |seed| runner.judge(seed).is_ok_and(|run| has_checked_nothing(scenario, &run.judge));
-    scenario.expect.is_empty() && !runner.contracts().is_empty() && seeds.take(SEEDS_FOR_A_CHECK).all(is_unchecked)
-}
-
-/// Maximum number of seeds that run again to see whether anything is checked. Our choice: the first one usually shows it.
-const SEEDS_FOR_A_CHECK: usize = 20;
 
 /// Says that the seeds of a regression test are not the whole test.
 pub fn kept_test_note(scenario: &Scenario) -> Option<String> {
@@ -182,7 +166,7 @@ fn checked((scenario, runner): (&Scenario, &dyn Runner), swept: &Swept, seed: u6
         return texts.join(", ") + if is_complete { "" } else { ", except where a seed was not judged" };
     }
     if !scenario.expect.is_empty() {
-        return "nothing: all expectations are in Plot(..) or Sometimes(..), and a run may miss these".to_owned();
+        return "only what is in Plot(..) or Sometimes(..), which a run may miss".to_owned();
     }
 
     // A run in which nothing is decided gives nothing to check, but a run that has failed does.
@@ -263,7 +247,7 @@ fn first_block(
     match ended.map_err(|trouble| CliError::from_trouble(scenario, trouble))? {
         Ended::Interrupted => Err(CliError::interrupted("no further seed is done")),
         Ended::Complete | Ended::Quiet => {
-            Ok(Block { seeds, events: swept.events, failing: swept.failing, reached: None })
+            Ok(Block { seeds, events: swept.events, failing: swept.failing, ..Block::default() })
         }
     }
 }
@@ -321,15 +305,6 @@ pub struct SweepReport<'a> {
 }
 
 impl SweepReport<'_> {
-    /// Returns success if no seed failed or was stopped, and every expectation had something to judge in at least one seed.
-    pub fn exit(&self) -> Exit {
-        match (self.swept.is_as_expected(), self.swept.stopped().next()) {
-            (false, _) => Exit::Broken,
-            (true, Some(_)) => Exit::Undecided,
-            (true, None) => Exit::Met,
-        }
-    }
-
     pub fn print(&self, format: Plain) -> Result<(), CliError> {
         match format {
             Plain::Json => self.json(),
@@ -358,6 +333,10 @@ impl SweepReport<'_> {
         let listed = if self.in_file { MAX_LISTED } else { usize::MAX };
         if !self.header.settings().is_empty() {
             print(&plain(&self.header.described()))?;
+        }
+        for (failure, count) in &self.swept.planned {
+            let line = format!("{failure} occurs in {count} of {}", count_of(seeds as usize, "seed"));
+            print(&hung("PLANNED  ", &plain(&line)).join("\n"))?;
         }
         for Failing { seed, what } in failing.iter().take(listed) {
             print(&format!("seed {seed}  {what}\n  {}", self.command(*seed)))?;
@@ -439,6 +418,9 @@ impl SweepReport<'_> {
         }
         if stopped > 0 {
             summary["stopped"] = json!(stopped);
+        }
+        if !self.swept.planned.is_empty() {
+            summary["planned"] = json!(self.swept.planned);
         }
         if asked.part != Part::WHOLE {
             summary["part"] = json!([asked.part.number, asked.part.of]);

@@ -1,11 +1,13 @@
 //! `test` in the folder of a package in Go: its own tests, and for a Raft from MIT's course 6.5840 then [our scenarios](super::raft).
 
 use super::{Test, chosen, has_word, is_chosen, no_test_has, raft};
-use crate::error::{CliError, Exit};
+use crate::error::{CliError, Exit, exit_after};
 use crate::invocation::Invocation;
 use crate::output::{CommandPrinter, print};
 use crate::progress::Progress;
+use pessimist_check::Ruling;
 use pessimist_course::{PublicTest, save_file};
+use pessimist_explore::{Conclusion, Scorecard};
 use pessimist_maelstrom::go_tests::{GoTests, Outcome, Run, Tally};
 use pessimist_maelstrom::{Prints, has_go_tests, raft_in};
 use pessimist_trace::{count_of, grouped, hung};
@@ -55,7 +57,7 @@ pub fn test(invocation: &Invocation, options: &Test) -> Result<Exit, CliError> {
     // A word such as `d-races` or `D:` is in no function's name, so it needs no build of the tests.
     let wants_only_ours = is_raft && options.only.as_ref().is_some_and(|only| only.contains(['-', ':']));
     if wants_only_ours || !has_go_tests(&package) {
-        return raft::test(invocation, options, &chosen(ours, options.only.as_deref())?);
+        return Ok(exit_after(&raft::test(invocation, options, &chosen(ours, options.only.as_deref())?)?));
     }
 
     let bar = Progress::open_ended();
@@ -66,16 +68,15 @@ pub fn test(invocation: &Invocation, options: &Test) -> Result<Exit, CliError> {
         return Err(CliError::wrong(format!("there is nothing to test: {} has no func Test..", package.display())));
     }
 
-    let exit = if stages.own.is_empty() { Exit::Met } else { sweep(options, &built, &stages)? };
-    if exit == Exit::Broken || stages.ours.is_empty() {
-        return Ok(exit);
+    let mut card = if stages.own.is_empty() { Scorecard::default() } else { sweep(options, &built, &stages)? };
+    if card.conclude() != Conclusion::Broken && !stages.ours.is_empty() {
+        card.join(raft::test(invocation, options, &stages.ours)?);
     }
-    let second = raft::test(invocation, options, &stages.ours)?;
-    Ok(if second == Exit::Met { exit } else { second })
+    Ok(exit_after(&card))
 }
 
 /// Runs the package's own tests.
-fn sweep(options: &Test, built: &GoTests, stages: &Stages) -> Result<Exit, CliError> {
+fn sweep(options: &Test, built: &GoTests, stages: &Stages) -> Result<Scorecard, CliError> {
     let names = &stages.own;
     print(&format!("{} of this package, in virtual time, with delayed goroutines", count_of(names.len(), "test")))?;
     let bar = Progress::open_ended();
@@ -88,7 +89,11 @@ fn sweep(options: &Test, built: &GoTests, stages: &Stages) -> Result<Exit, CliEr
         Ok(tallies) => return summarise(stages, &tallies),
         Err(run) => *run,
     };
-    let Outcome::Unsupported(why) = &run.outcome else { return report(options, built, names, run) };
+    let Outcome::Unsupported(why) = &run.outcome else {
+        let card = Scorecard::from_ruling(run.trial.test, Ruling::Broken);
+        report(options, built, names, run)?;
+        return Ok(card);
+    };
     let refusal = format!(
         "{} is not supported: {why}. Virtual time needs a tester in one process, as 6.5840 had until 2025. Run these tests with go test.",
         run.trial.test
@@ -97,12 +102,20 @@ fn sweep(options: &Test, built: &GoTests, stages: &Stages) -> Result<Exit, CliEr
         return Err(CliError::wrong(refusal));
     }
     print(&format!("{}\n", hung("NOTE    ", &refusal).join("\n")))?;
-    Ok(Exit::Met)
+    Ok(Scorecard::default())
 }
 
-fn summarise(stages: &Stages, tallies: &[Tally]) -> Result<Exit, CliError> {
+fn summarise(stages: &Stages, tallies: &[Tally]) -> Result<Scorecard, CliError> {
     let names = &stages.own;
+    let mut card = Scorecard::default();
     for (name, tally) in names.iter().zip(tallies) {
+        // A test that skips itself is no gap, but it is no evidence either.
+        if tally.stopped > 0 {
+            card.add(name, Ruling::Undecided);
+        } else if tally.passed > 0 {
+            card.add(name, Ruling::Held);
+        }
+
         let mut runs = count_of(tally.passed as usize, "seed");
         if tally.undisturbed > 0 {
             runs += &format!("; {} without our delays", tally.undisturbed);
@@ -131,12 +144,11 @@ fn summarise(stages: &Stages, tallies: &[Tally]) -> Result<Exit, CliError> {
         grouped(seconds),
         if stages.ours.is_empty() { "" } else { "\n" }
     ))?;
-    let is_undecided = tallies.iter().any(|tally| tally.stopped > 0);
-    Ok(if is_undecided { Exit::Undecided } else { Exit::Met })
+    Ok(card)
 }
 
 /// Describes a run that has failed.
-fn report(options: &Test, built: &GoTests, names: &[&str], run: Run) -> Result<Exit, CliError> {
+fn report(options: &Test, built: &GoTests, names: &[&str], run: Run) -> Result<(), CliError> {
     let (test, seed) = (run.trial.test, run.trial.seed);
     let earlier = names.iter().take_while(|name| **name != test).count();
     if seed > options.seeds.as_ref().map_or(0, |seeds| seeds.start) {
@@ -156,8 +168,7 @@ fn report(options: &Test, built: &GoTests, names: &[&str], run: Run) -> Result<E
     if !again.failure().is_some_and(|again| again.is_like(&failure)) {
         let note =
             "It does not repeat. Does the code depend on files, or on the order of a map with pointers as keys?";
-        print(&hung("NOTE    ", note).join("\n"))?;
-        return Ok(Exit::Broken);
+        return print(&hung("NOTE    ", note).join("\n"));
     }
     prints.finish().iter().try_for_each(|line| print(line))?;
     print(&format!(
@@ -166,8 +177,7 @@ fn report(options: &Test, built: &GoTests, names: &[&str], run: Run) -> Result<E
     ))?;
 
     // This takes some dozen runs, so it comes last.
-    report_delays(options, built, run)?;
-    Ok(Exit::Broken)
+    report_delays(options, built, run)
 }
 
 fn report_delays(options: &Test, built: &GoTests, run: Run) -> Result<(), CliError> {

@@ -4,17 +4,19 @@ mod go;
 mod raft;
 mod rounds;
 
-use crate::error::{CliError, Exit};
+use crate::error::{CliError, Exit, exit_after};
 use crate::invocation::Invocation;
 use crate::output::{CommandPrinter, message, print};
 use crate::shell::quoted;
 use clap::Args;
+use pessimist_check::Ruling;
 use pessimist_course::assignments::How;
 use pessimist_course::{
     AssignmentFolder, Command, Hints, PROGRAM_CONDITIONS, PublicTest, SETTINGS, Settings, Tested, Tester,
     assignment_tests, copied_scenarios, has_hidden_tests, is_program, misnamed_files, own_tests, serve,
     start_as_graded,
 };
+use pessimist_explore::{Conclusion, Scorecard};
 use pessimist_maelstrom::{has_go_tests, raft_in};
 use pessimist_trace::{COLUMNS, count_of, cut, hung, listed, width};
 use rounds::{Results, failure_text, take_all};
@@ -97,10 +99,12 @@ pub fn test(invocation: &Invocation, test: &Test) -> Result<Exit, CliError> {
     let tests = chosen(all, test.only.as_deref())?;
     let tester = tester(test, named, settings.hints);
     let results = take_all(&tester, &tests, named)?;
-    let exit = conclude(test, named, &results)?;
-    let Some(name) = &settings.assignment else { return Ok(exit) };
+    print_end(test, named, &results)?;
+    let mut card = scorecard(&results);
+    let Some(name) = &settings.assignment else { return Ok(exit_after(&card)) };
+    let has_passed = card.conclude() == Conclusion::Held;
     // After a failure, the screen has no room for these.
-    if exit == Exit::Met {
+    if has_passed {
         copies.iter().try_for_each(|note| print(&hung("NOTE  ", note).join("\n")))?;
     }
     let ours = invocation.sources.and_then(|sources| AssignmentFolder::from_sources(sources, name));
@@ -116,17 +120,18 @@ pub fn test(invocation: &Invocation, test: &Test) -> Result<Exit, CliError> {
         }
     }
     if refusals.is_empty() {
-        if exit == Exit::Met && test.only.is_none() && has_hidden_tests(name, folder) {
+        if has_passed && test.only.is_none() && has_hidden_tests(name, folder) {
             print("Grading also runs hidden tests.")?;
         }
-        return Ok(exit);
+        return Ok(exit_after(&card));
     }
     let lines: Vec<String> = refusals.iter().flat_map(|note| note.lines()).map(|line| format!("  {line}")).collect();
     print(&format!(
         "\nFAILED  grading accepts your files\n{}\nThis can cost all points. Correct it before you hand in.",
         lines.join("\n")
     ))?;
-    Ok(Exit::Broken)
+    card.add("the files", Ruling::Broken);
+    Ok(exit_after(&card))
 }
 
 /// Returns whether a folder has a Raft for 6.5840 or tests in Go, and is not written for our library.
@@ -148,7 +153,8 @@ fn test_assignment(test: &Test, named: Option<&str>) -> Result<Exit, CliError> {
     let all = folder.assignment.exam.iter().map(|it| PublicTest::new(it.name.to_owned(), it.scenario, it.how));
     let tests = chosen(all.collect(), test.only.as_deref())?;
     let results = take_all(&tester(test, program, Hints::default()), &tests, program)?;
-    conclude(test, program, &results)
+    print_end(test, program, &results)?;
+    Ok(exit_after(&scorecard(&results)))
 }
 
 fn tester<'a>(test: &'a Test, named: Option<&str>, default_hints: Hints) -> Tester<'a> {
@@ -159,8 +165,16 @@ fn tester<'a>(test: &'a Test, named: Option<&str>, default_hints: Hints) -> Test
     Tester { folder: &test.folder, hints, command: command(&test.folder, named), accepts: test.accept }
 }
 
+fn scorecard(results: &Results) -> Scorecard {
+    let mut card = Scorecard::default();
+    for (test, tested) in &results.finished {
+        card.add(&format!("the test \"{}\"", test.name), tested.ruling());
+    }
+    card
+}
+
 /// Prints the end of the output: a wrong prediction or a changed snapshot unless there was a mistake, and then the summary.
-fn conclude(test: &Test, named: Option<&str>, results: &Results) -> Result<Exit, CliError> {
+fn print_end(test: &Test, named: Option<&str>, results: &Results) -> Result<(), CliError> {
     let Results { finished, unfinished } = results;
     let (unjudged, mut failures): (Vec<_>, Vec<_>) = finished
         .iter()
@@ -183,7 +197,7 @@ fn conclude(test: &Test, named: Option<&str>, results: &Results) -> Result<Exit,
                 "Read the new snapshots. If you accept them, later runs are compared with them.\nNEXT  {accept}"
             ))?;
         }
-        return Ok(if unjudged.is_empty() { Exit::Met } else { Exit::Undecided });
+        return Ok(());
     };
     let mut finding = finding.clone();
     if let Tested::ChangedSnapshot(_) = tested {
@@ -206,8 +220,7 @@ fn conclude(test: &Test, named: Option<&str>, results: &Results) -> Result<Exit,
         // The beginning of the failure has left the screen.
         lines.insert(0, cut(&format!("FAILED  {}", finding.headline), COLUMNS, ".."));
     }
-    print(&format!("\n{}", lines.join("\n")))?;
-    Ok(Exit::Broken)
+    print(&format!("\n{}", lines.join("\n")))
 }
 
 /// Counts the results. A test that has not finished stands apart, because it would otherwise look like a failure.

@@ -3,17 +3,17 @@
 use super::Test;
 use super::go::{repeating_command, save};
 use crate::bin::OpenBin;
-use crate::error::{CliError, Exit};
+use crate::error::CliError;
 use crate::files::sink::free_name;
 use crate::invocation::Invocation;
 use crate::output::print;
 use crate::prepared_run::PreparedRun;
 use crate::progress::Progress;
-use pessimist_check::{Measure, Miss, miss};
+use pessimist_check::{Measure, Miss, Ruling, miss};
 use pessimist_course::PublicTest;
 use pessimist_course::assignments::How;
 use pessimist_explain::headed;
-use pessimist_explore::first_violation;
+use pessimist_explore::{Scorecard, first_violation};
 use pessimist_maelstrom::raft_tests::{
     Failing, RAFT_TESTS, RaftTest, add_prints, delays_around, lost_entries, own_lines, standstill,
 };
@@ -42,13 +42,14 @@ fn parse(test: &RaftTest) -> Result<Scenario, CliError> {
 }
 
 /// Runs the tests up to the first one that fails, because each part of the lab needs those before it.
-pub fn test(invocation: &Invocation, options: &Test, wanted: &[PublicTest]) -> Result<Exit, CliError> {
+pub fn test(invocation: &Invocation, options: &Test, wanted: &[PublicTest]) -> Result<Scorecard, CliError> {
     let tests = RAFT_TESTS.iter().filter(|test| wanted.iter().any(|it| it.scenario == test.name));
     let open = Arc::new(OpenBin::exact(&invocation.inputs, &options.folder.to_string_lossy())?);
     let invocation = invocation.clone().with_bin(Arc::clone(&open));
     print(&hung("", STAGE).join("\n"))?;
     let all = count_of(wanted.len(), "test");
     let bar = Progress::counting(wanted.len() as u64, "tests");
+    let mut card = Scorecard::default();
     for (passed, test) in tests.enumerate() {
         let scenario = parse(test)?;
         let path = save(options, &format!("{}.ron", test.name), test.text)?;
@@ -68,14 +69,15 @@ pub fn test(invocation: &Invocation, options: &Test, wanted: &[PublicTest]) -> R
                 let again =
                     format!("To repeat it, also with prints:  {}", repeating_command(options, test.name, failing.0));
                 print(&format!("\n{passed} of {all} passed{rest}.\n{again}"))?;
-                return Ok(Exit::Broken);
+                return Ok(Scorecard::from_ruling(test.name, Ruling::Broken));
             }
         }
+        card.add(test.name, Ruling::Held);
         open.bin.forget();
         bar.advance(1);
     }
     print(&format!("\n{} of {all} passed.", wanted.len()))?;
-    Ok(Exit::Met)
+    Ok(card)
 }
 
 /// Describes a failure of the scenario in the file `path`, and the commands that show it.
