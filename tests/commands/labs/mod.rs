@@ -37,6 +37,7 @@ mod scripts;
 mod shrunk_faults;
 mod source;
 mod stalls;
+mod statuses;
 mod student;
 mod teacher;
 mod untested;
