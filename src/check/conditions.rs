@@ -1,20 +1,22 @@
 //! Conditions in claims, followed through a run.
 
-use crate::claim::{Claim, Invariant, State};
+use crate::claim::{Claim, Invariant, Since, State};
 use crate::history::{History, Moment};
 use crate::judge::Judge;
 use crate::measures::table::COUNTED;
 use crate::replicas::holdings;
 use crate::verdict::{Finding, Miss};
-use pessimist_condition::{Condition, Followed, NO_INSTANCE, Names, Observed, Problem, Source, Step, Steps};
+use pessimist_condition::{Condition, Demand, Follower, Names, Need, Observed, Problem, Source, Step};
 use pessimist_node::{Badge, Cluster, Event, EventId, Fact, Node, NodeId, SimTime, What, words_of};
 use pessimist_trace::Instants;
 use std::sync::Arc;
 
+const STATES: &str = "the states of nodes, and a log has none, nor a trace whose run cannot be repeated";
+
 /// Parses a condition of a claim. Names of keys and labels are not checked.
 pub fn condition(text: &str, cluster: &Cluster) -> Result<Condition, Box<Problem>> {
     let measures = COUNTED.iter().map(|measure| measure.name()).collect();
-    Condition::parse(text, &Names { cluster, keys: None, labels: None, measures, has_states: false })
+    Condition::parse(text, &Names { cluster, keys: None, labels: None, measures })
 }
 
 /// The conditions that a judge follows.
@@ -22,14 +24,15 @@ pub fn condition(text: &str, cluster: &Cluster) -> Result<Condition, Box<Problem
 /// A handler can declare several facts, and a condition is judged after the last of them.
 #[derive(Clone, Debug)]
 pub(super) struct Conditions {
-    followed: Followed,
-    steps: Steps,
+    all: Arc<[Arc<Condition>]>,
+    /// It follows those that facts can show.
+    follower: Follower,
     /// The node of the last facts, and the event that caused them.
     handler: (Option<NodeId>, Option<EventId>),
     observed: Vec<Observed>,
 }
 
-/// Gives a judge the results for the conditions that are formulas. It cannot judge them itself, because it sees no states.
+/// Gives a judge the results for the conditions that read states. The judge itself sees only facts.
 pub fn set_observed(judge: &mut Judge, observed: Vec<Observed>) {
     if let Some(conditions) = &mut judge.conditions {
         conditions.observed = observed;
@@ -50,9 +53,35 @@ pub fn condition_of(claim: &Claim) -> Option<&str> {
 
 /// Returns whether a claim names a function that has raised an error in the run.
 pub fn has_failed_function(judge: &Judge, claim: &Claim) -> bool {
-    condition_of(claim).is_some_and(|text| {
-        matches!(judge.formula_steps(text), Some(Err(_))) && Condition::parse_as_function(text).is_some()
-    })
+    let observed = condition_of(claim).and_then(|text| judge.observed_with_states(text));
+    observed.is_some_and(|observed| observed.condition.is_function() && observed.steps.is_err())
+}
+
+/// Returns the needs of a claim's condition that have come up in the run, from the moment on at which the claim counts.
+pub fn needs(judge: &Judge, claim: &Claim, end: SimTime) -> Vec<Need> {
+    let (text, after) = match claim {
+        Claim::Always(Invariant { that, after }) | Claim::Eventually { that: State::Meets(that), after, .. } => {
+            (that, after)
+        }
+        _ => return Vec::new(),
+    };
+    let from = match after {
+        None => Some(Moment::START),
+        Some(Since::RunEnd) => Some(judge.history.now()),
+        Some(since) => judge.history.moments(since).first().copied(),
+    };
+    from.zip(judge.observe(text, end)).map_or(Vec::new(), |(from, observed)| observed.needs(from.event))
+}
+
+/// Returns the reasons why the condition of a claim may have said nothing in this run, although the claim is judged.
+pub fn doubts(judge: &Judge, claim: &Claim, end: SimTime) -> Vec<String> {
+    let unmet = needs(judge, claim, end).into_iter().filter(|need| !need.is_met);
+    unmet.filter(|need| need.demand == Demand::Remark).map(|need| need.lack).collect()
+}
+
+/// Returns the values that conditions can take from a judge at a time.
+pub fn measures_at(judge: &Judge, time: SimTime) -> impl Source {
+    Counts { history: &judge.history, time }
 }
 
 /// The values of measures at one moment.
@@ -62,8 +91,8 @@ struct Counts<'a> {
 }
 
 impl Source for Counts<'_> {
-    fn time(&self) -> Option<SimTime> {
-        Some(self.time)
+    fn time(&self) -> SimTime {
+        self.time
     }
 
     fn measure(&self, name: &str) -> Option<u64> {
@@ -74,12 +103,9 @@ impl Source for Counts<'_> {
 
 impl Conditions {
     fn new(cluster: &Cluster, conditions: &[Arc<Condition>]) -> Self {
-        Conditions {
-            followed: Followed::new(cluster, conditions),
-            steps: Steps::new(conditions.len()),
-            handler: (None, None),
-            observed: Vec::new(),
-        }
+        let by_facts: Vec<_> = conditions.iter().filter(|it| it.beyond_facts().is_none()).cloned().collect();
+        let follower = Follower::new(cluster, &by_facts);
+        Conditions { all: conditions.into(), follower, handler: (None, None), observed: Vec::new() }
     }
 
     /// Judges the conditions as of the last event, if this event is not part of the same handler.
@@ -91,49 +117,28 @@ impl Conditions {
         };
         if !goes_on {
             let Moment { event, time } = history.now();
-            self.steps.record(&self.followed, event, time, &mut Counts { history, time });
+            self.follower.settle(event, &Counts { history, time });
         }
     }
 
     pub fn badge(&mut self, node: NodeId, badge: &Badge) {
-        self.followed.known.badge(node, badge);
+        self.follower.badge(node, badge);
     }
 
     pub fn event<N: Node>(&mut self, event: &Event<'_, N>, history: &History) {
-        let known = &mut self.followed.known;
         self.handler = match event.what {
             What::Fact(_) => (event.node, event.cause),
             What::Send { .. } | What::Lost { .. } => self.handler,
             _ => (event.node, Some(event.id)),
         };
-        let mut is_labelled = false;
-        let label = match (&event.what, event.node) {
-            (What::Fact(fact), Some(node)) => {
-                known.fact(event.time, node, fact);
-                let ends = matches!(fact, Fact::Returned { .. } | Fact::TimedOut { .. });
-                let operation = fact.operation().filter(|_| ends).and_then(|id| history.operation(id));
-                is_labelled = operation.is_some_and(|operation| operation.label.is_some());
-                None
-            }
-            (What::Boot { .. }, Some(node)) => return known.boot(node),
-            (What::Operation { operation, label }, _) => {
-                known.operation(operation);
-                is_labelled = label.is_some();
-                *label
-            }
-            (What::Fault { fault, label, ends }, _) => {
-                known.fault(fault);
-                is_labelled = label.is_some();
-                label.filter(|_| !ends)
-            }
-            _ => None,
-        };
-        let mut counts = Counts { history, time: event.time };
-        if let Some(label) = label {
-            self.followed.begin(label, &mut counts);
-        }
-        if is_labelled {
-            self.steps.refresh(&self.followed, event.id, event.time, &mut counts);
+        let counts = Counts { history, time: event.time };
+        self.follower.event(event, &counts);
+
+        // A claim can count from the end of a labelled operation on.
+        if let What::Fact(Fact::Returned { operation, .. } | Fact::TimedOut { operation }) = event.what
+            && history.operation(*operation).is_some_and(|operation| operation.label.is_some())
+        {
+            self.follower.refresh(event.id, &counts);
         }
     }
 }
@@ -145,16 +150,28 @@ impl Judge {
         self
     }
 
-    /// Returns the moments at which a condition changed between true, false and unknown; `None` if the judge does not follow it.
-    fn condition_steps(&self, text: &str, end: SimTime) -> Option<Vec<Step>> {
-        let Conditions { followed, steps, .. } = &**self.conditions.as_ref()?;
-        let index = followed.conditions().iter().position(|known| known.text() == text.trim())?;
-        if let Some(steps) = self.formula_steps(text) {
-            return steps.ok().map(<[Step]>::to_vec);
+    fn observed_with_states(&self, text: &str) -> Option<&Observed> {
+        observed(self).iter().find(|observed| observed.condition.text().trim() == text.trim())
+    }
+
+    /// Returns the course of a condition in the run; `None` if nobody has followed it.
+    fn observe(&self, text: &str, end: SimTime) -> Option<Observed> {
+        if let Some(observed) = self.observed_with_states(text) {
+            return Some(observed.clone());
         }
-        let (now, history) = (self.history.now(), &self.history);
-        let time = end.max(now.time);
-        Some(steps.until(followed, index, now.event, time, &mut Counts { history, time }))
+        let follower = &self.conditions.as_ref()?.follower;
+        let index = follower.conditions().position(|known| known.text().trim() == text.trim())?;
+        let now = self.history.now();
+        Some(follower.observed(index, now.event, &measures_at(self, end.max(now.time))))
+    }
+
+    fn condition_called(&self, text: &str) -> Option<&Condition> {
+        self.conditions.as_ref()?.all.iter().map(|known| &**known).find(|known| known.text().trim() == text.trim())
+    }
+
+    /// Returns the moments at which a condition changed between true, false and unknown; `None` if they are not known.
+    fn condition_steps(&self, text: &str, end: SimTime) -> Option<Vec<Step>> {
+        self.observe(text, end)?.steps.ok()
     }
 
     /// Returns the scenario's own words for a condition.
@@ -167,59 +184,55 @@ impl Judge {
         if self.condition_words(text).is_some() {
             return None;
         }
-
-        let followed = &self.conditions.as_ref()?.followed;
-        let index = followed.conditions().iter().position(|known| known.text() == text.trim())?;
-        let values = match self.formula_steps(text) {
-            Some(steps) => steps.ok()?.last()?.values.to_string(),
-            None => followed.values_in_words(index, &mut Counts { history: &self.history, time: end }),
-        };
+        let values = self.condition_steps(text, end)?.last()?.values.to_string();
         (!values.is_empty()).then_some(values)
     }
 
-    /// Returns the steps of a formula, or the reason why it cannot be judged; `None` for conditions that facts judge.
-    fn formula_steps(&self, text: &str) -> Option<Result<&[Step], &str>> {
-        let conditions = self.conditions.as_ref()?.followed.conditions();
-        let condition = conditions.iter().find(|known| known.text() == text.trim())?;
-        condition.formula()?;
-        let steps = match observed(self).iter().find(|observed| observed.text.trim() == text.trim()) {
-            Some(observed) => observed.steps.as_deref().map_err(String::as_str),
-            None => Err("it needs the states of nodes, and a trace has none unless its run can be repeated"),
+    /// Returns the finding for a condition that has a mistake, or that needs more than the judge knows.
+    pub(crate) fn unjudged_condition(&self, text: &str) -> Option<Finding> {
+        let why = match self.observed_with_states(text) {
+            Some(observed) => observed.steps.clone().err()?,
+            None => format!("{} needs {STATES}", self.condition_called(text)?.beyond_facts()?),
         };
-        // A protocol can declare leaders and terms that its states have under other names.
-        (steps.is_ok() || condition.about_facts().is_none()).then_some(steps)
+        Some(Finding::undecided(format!("{text}: cannot be judged: {why}")))
     }
 
-    /// Returns the finding for a formula that cannot be judged.
-    pub(crate) fn unjudged_formula(&self, text: &str) -> Option<Finding> {
-        let why = self.formula_steps(text)?.err()?;
-        Some(Finding::undecided(format!("{text}: cannot be judged: {why}")))
+    /// Returns the finding for a claim, unless its condition has lacked the evidence for it. All claims about conditions pass here.
+    pub(crate) fn unless_without_evidence(&self, claim: &Claim, finding: Finding, end: SimTime) -> Finding {
+        let Some(text) = condition_of(claim).filter(|_| finding.is_about_values()) else { return finding };
+        let Some(Need { lack, demand, .. }) = needs(self, claim, end).into_iter().find(|need| !need.is_met) else {
+            return finding;
+        };
+
+        let name = self.condition_words(text).map_or(text.to_owned(), |words| format!("\"{words}\""));
+        let has_words = self.condition_words(text).is_some();
+        match demand {
+            Demand::Always => Finding::undecided(format!("{name}: cannot be judged: {lack}")),
+            Demand::ForAnyPass => finding.lacking(claim, &name, &(lack + &self.hint_about_values(text)), demand),
+            Demand::IfTrue if !finding.is_broken() => {
+                finding.lacking(claim, &name, &format!("{lack}; to say that there is none, write  = 0"), demand)
+            }
+            // The words of a scenario replace all remarks about the condition.
+            _ if has_words => finding,
+            Demand::IfTrue => finding.lacking(claim, &name, &lack, demand),
+            Demand::OfManyRuns | Demand::Remark => finding.with_remark(&lack),
+        }
+    }
+
+    /// Returns the likely cause of a missing value, as the end of a sentence.
+    fn hint_about_values(&self, text: &str) -> String {
+        let reads_states = self.condition_called(text).is_some_and(Condition::reads_states);
+        if reads_states && self.observed_with_states(text).is_none() {
+            return format!("; a field needs {STATES}");
+        }
+        self.omission_in_applied().map_or(String::new(), |omission| format!("; {omission}"))
     }
 
     /// Returns the reason why a value in a condition is unknown since some event, if nodes disagree about it.
     fn dispute_about(&self, text: &str) -> Option<String> {
-        let followed = &self.conditions.as_ref()?.followed;
-        let condition = followed.conditions().iter().find(|known| known.text() == text.trim())?;
-        let (key, id) = followed.known.dispute(condition)?;
+        let (key, id) = self.conditions.as_ref()?.follower.known().dispute(self.condition_called(text)?)?;
         let why = format!("one node has committed T{} and another has aborted it", id.0);
         Some(format!("undecided, because {why}, so {key} is not known"))
-    }
-
-    /// Returns the reasons why a true condition may have said nothing.
-    pub(crate) fn doubts_about(&self, text: &str) -> Vec<String> {
-        if observed(self).iter().any(|observed| observed.is_vacuous && observed.text.trim() == text.trim()) {
-            return vec![NO_INSTANCE.to_owned()];
-        }
-
-        let Some(Conditions { followed, .. }) = self.conditions.as_deref() else { return Vec::new() };
-        let condition = followed.conditions().iter().find(|known| known.text() == text.trim());
-        let missing = condition.into_iter().flat_map(|condition| condition.undeclared_words(followed));
-        missing.map(|words| format!("no note has '{words}'")).collect()
-    }
-
-    /// Returns the first of these doubts as the end of a verdict; an empty text if there is none.
-    pub(crate) fn remark_about(&self, text: &str) -> String {
-        self.doubts_about(text).first().map_or_else(String::new, |doubt| format!(", but note: {doubt}"))
     }
 
     /// Returns the moments at which a condition becomes true, or is not true any more.
@@ -231,7 +244,7 @@ impl Judge {
     /// Judges a condition that must never be false.
     pub(super) fn find_always(&self, invariant: &Invariant, end: SimTime) -> Finding {
         let Invariant { that, after } = invariant;
-        if let Some(finding) = self.unjudged_formula(that) {
+        if let Some(finding) = self.unjudged_condition(that) {
             return finding;
         }
         let from = match after {
@@ -266,18 +279,9 @@ impl Judge {
             (Some(_), Some(words)) if after.is_none() => Finding::held(words.to_owned(), None),
             (Some(first), Some(words)) => Finding::held(format!("{words}, from {} on", clock(first)), None),
             (None, Some(words)) => Finding::nothing("", &format!("\"{words}\" was never known")),
-            (Some(first), None) => {
-                Finding::held(format!("{that} from {} on{}", clock(first), self.remark_about(that)), None)
-            }
-            (None, None) => Finding::nothing("", &format!("{that} was never known{}", self.hint_about_key(that))),
+            (Some(first), None) => Finding::held(format!("{that} from {} on", clock(first)), None),
+            (None, None) => Finding::nothing("", &format!("{that} was never known")),
         }
-    }
-
-    fn hint_about_key(&self, text: &str) -> String {
-        let conditions = self.conditions.iter().flat_map(|conditions| conditions.followed.conditions());
-        let key = conditions.filter(|known| known.text() == text.trim()).find_map(|known| known.key_of_node());
-        let hint = key.map(|key| format!("{key} is read as a key: if it is a field, begin with `each a:`"));
-        hint.into_iter().chain(self.omission_in_applied()).map(|hint| format!("; {hint}")).collect()
     }
 }
 

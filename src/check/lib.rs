@@ -41,7 +41,9 @@ pub use choices::CHOICES;
 pub use claim::{Answer, Claim, Invariant, Measure, Property, Question, Since, State};
 pub use client_history::counter::Counter;
 pub use client_history::pages::headline::of_count as headline_above_picture;
-pub use conditions::{condition, condition_of, has_failed_function, observed, set_observed};
+pub use conditions::{
+    condition, condition_of, doubts, has_failed_function, measures_at, needs, observed, set_observed,
+};
 pub use coverage::{Coverage, Feature};
 pub use history::{Ending, FaultHistory, History, Leadership, Moment, OperationHistory};
 pub use judge::damaged_lines::{DamagedLine, LineKind};
@@ -64,7 +66,7 @@ pub use measures::{Measures, Meter, Traffic};
 pub use property::{Definition, Timing, deciders, definition_of};
 pub use transactions::assumption::Assumption;
 pub use verdict::{
-    Applicable, Miss, Ruling, TRUE_FROM_START, Verdict, applicable_properties, can_be_lost, deciding_event, doubts,
-    is_momentary, is_true_from_start, lack, losses_of_goal, miss, result_of_question, tells_of_code_failure, unseen,
+    Applicable, Miss, Ruling, Verdict, applicable_properties, can_be_lost, deciding_event, is_momentary, lack,
+    losses_of_goal, miss, result_of_question, tells_of_code_failure, unseen,
 };
 pub use violation::Violation;

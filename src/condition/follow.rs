@@ -1,31 +1,30 @@
-//! Evaluates conditions at one moment, and follows them through a run.
+//! Follows conditions through a run. A judge passes only the events. An observer that has the protocol adds states and messages.
 
-use crate::known::Known;
-use crate::logic::decided;
-use crate::types::word_for_field;
-use crate::{Attribute, Comparison, Condition, Over, Subject, Term, Value};
-use pessimist_node::{Cluster, EventId, Log, NodeId, SimTime};
-use serde::Serialize;
-use std::hash::{Hash, Hasher};
-use std::ops::{Deref, DerefMut};
+use crate::evaluation::Evaluation;
+use crate::known::Subject;
+use crate::tracker::Tracker;
+use crate::world::{Constants, Value};
+use crate::{Condition, Data, Evidence, Known, Need, Possible};
+use pessimist_node::{
+    Badge, Cluster, Datum, Event, EventId, Fact, Fault, Log, Node, NodeId, Operation, SimTime, SortedSet, What,
+    starts_late,
+};
 use std::sync::Arc;
 
+/// The values of a moment that no fact shows.
 pub trait Source {
-    fn time(&self) -> Option<SimTime> {
-        None
-    }
+    fn time(&self) -> SimTime;
 
     fn measure(&self, _name: &str) -> Option<u64> {
         None
     }
-
-    /// Returns a field of a node's state. If it is unknown, facts can still show the node's role and term.
-    fn field(&mut self, _node: NodeId, _name: &str) -> Option<Value> {
-        None
-    }
 }
 
-impl Source for () {}
+impl Source for SimTime {
+    fn time(&self) -> SimTime {
+        *self
+    }
+}
 
 /// A moment from which on a condition is true, false or unknown.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -35,238 +34,301 @@ pub struct Step {
     pub time: SimTime,
     /// Whether the condition is true; `None` if it is unknown.
     pub holds: Option<bool>,
-    /// The values of everything in the condition: `anna 30, ben 70`.
+    /// The values of everything in the condition: `anna = 30, ben = 70`.
     pub values: Arc<str>,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-pub struct Followed {
-    #[serde(skip)]
-    conditions: Apart<Arc<[Arc<Condition>]>>,
-    #[serde(skip)]
-    cluster: Apart<Cluster>,
-    /// The state of the run, as far as it matters to the conditions.
-    pub known: Known,
-    /// For each condition, the values from which changes count. Searches do not judge changes.
-    #[serde(skip)]
-    starts: Apart<Vec<Vec<Option<i128>>>>,
+/// The result of judging a condition after each step of a run.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Observed {
+    pub condition: Arc<Condition>,
+    /// The moments at which it becomes true, false or unknown, or the description of a mistake in it. The first step is the start of the
+    /// run. Unless the condition is true at the end, the last step has its last values.
+    pub steps: Result<Vec<Step>, String>,
+    pub evidence: Evidence,
 }
 
-impl Followed {
-    pub fn new(cluster: &Cluster, conditions: &[Arc<Condition>]) -> Self {
-        Followed {
-            known: Known::new(cluster, conditions),
-            starts: Apart(conditions.iter().map(|condition| vec![None; condition.changes.len()]).collect()),
-            conditions: Apart(conditions.into()),
-            cluster: Apart(cluster.clone()),
-        }
-    }
-
-    pub fn conditions(&self) -> &[Arc<Condition>] {
-        &self.conditions
-    }
-
-    /// Records the values at a moment with a label, from which changes count.
-    pub fn begin(&mut self, label: &str, source: &mut dyn Source) {
-        for (index, condition) in Arc::clone(&self.conditions).iter().enumerate() {
-            for (number, (_, subject)) in condition.changes.iter().enumerate().filter(|(_, it)| *it.0 == *label) {
-                let value = self.value(subject, None, source).and_then(|value| value.number());
-                // A value that does not exist yet counts as 0.
-                self.starts[index][number] = Some(value.unwrap_or(0));
-            }
-        }
-    }
-
-    /// Returns whether a condition, given by its index, is true now; `None` if it is unknown.
-    pub fn holds(&self, index: usize, source: &mut dyn Source) -> Option<bool> {
-        let condition = Some(&self.conditions[index]).filter(|condition| !condition.needs_states())?;
-        condition.logic.holds(&mut |comparison| self.compares(index, comparison, source))
-    }
-
-    /// Returns the values of everything in a condition, each as it is written with its value.
-    pub fn values(&self, index: usize, source: &mut dyn Source) -> Vec<(String, Option<Value>)> {
-        let cluster = &self.cluster;
-        let name = |node: NodeId| cluster.name(node).to_owned();
-        let mut all: Vec<(String, Option<Value>)> = Vec::new();
-        for subject in self.conditions[index].subjects() {
-            let is_quantified = subject.is_of_each_node();
-            let nodes = if is_quantified { cluster.ids().map(Some).collect() } else { vec![None] };
-            for node in nodes {
-                let named = node.map_or_else(|| subject.clone(), |node| subject.at(node));
-                let value = self.value(&named, None, source);
-                let words = named.words(&name);
-                if all.iter().all(|known| known.0 != words) && (value.is_some() || !is_quantified) {
-                    all.push((words, value));
-                }
-            }
-        }
-        all
-    }
-
-    /// Returns the values in one line: `anna 30; no value: ben`.
-    pub fn values_in_words(&self, index: usize, source: &mut dyn Source) -> String {
-        let (known, lacking): (Vec<_>, Vec<_>) =
-            self.values(index, source).into_iter().partition(|it| !matches!(it.1, None | Some(Value::Absent)));
-        let known = known.into_iter().filter_map(|(subject, value)| Some(format!("{subject} {}", value?)));
-        let lacking: Vec<String> = lacking.into_iter().map(|it| it.0).collect();
-        let known = known.chain(self.changes_in_words(index, source)).collect::<Vec<_>>().join(", ");
-        match (known.as_str(), lacking.as_slice()) {
-            (_, []) => known,
-            ("", _) => format!("no value: {}", lacking.join(" ")),
-            _ => format!("{known}; no value: {}", lacking.join(" ")),
-        }
-    }
-
-    /// Describes each change whose moment has come: `Elections since cut 2`.
-    fn changes_in_words(&self, index: usize, source: &mut dyn Source) -> Vec<String> {
-        let name = |node: NodeId| self.cluster.name(node).to_owned();
-        let changes = self.conditions[index].changes.iter().zip(&self.starts[index]);
-        let words = changes.filter_map(|((label, subject), start)| {
-            let change = self.value(subject, None, source)?.number()?.saturating_sub((*start)?);
-            Some(format!("{} since {label} {}", subject.words(&name), Value::Number(change)))
-        });
-        words.collect()
-    }
-
-    fn compares(&self, index: usize, comparison: &Comparison, source: &mut dyn Source) -> Option<bool> {
-        let mut of = |node: Option<NodeId>| {
-            let left = self.sum(index, &comparison.left, node, source)?;
-            let Some((relation, right)) = &comparison.wanted else { return Some(left == Value::flag(true)) };
-            match (&left, word_for_field(&comparison.left, right)) {
-                // As in formulas, `leader` matches the variant `Leader`.
-                (Value::Text(text), Some((_, word))) if text.eq_ignore_ascii_case(word) => left.is(*relation, &left),
-                _ => left.is(*relation, &self.sum(index, right, node, source)?),
-            }
-        };
-        // A comparison says nothing about nodes that lack such a value, such as clients without a term.
-        let values = self.cluster.ids().filter_map(|node| comparison.over.and_then(|_| of(Some(node))));
-        match comparison.over {
-            None => of(None),
-            Some(over) => {
-                let values: Vec<bool> = values.collect();
-                let whole = decided(values.iter().copied().map(Some), over == Over::Any);
-                whole.filter(|_| !values.is_empty())
-            }
-        }
-    }
-
-    /// Adds the terms. A key without a value counts as 0 if another term is known.
-    fn sum(&self, index: usize, terms: &[Term], node: Option<NodeId>, source: &mut dyn Source) -> Option<Value> {
-        if let [Term { is_negative: false, since: None, subject }] = terms {
-            return self.value(subject, node, source);
-        }
-        let (mut sum, mut is_known) = (0_i128, false);
-        for Term { is_negative, subject, since } in terms {
-            let value = match self.value(subject, node, source) {
-                Some(value) => {
-                    is_known |= !matches!(subject, Subject::Fixed(_)) || terms.len() == 1;
-                    value.number()?
-                }
-                None if matches!(subject, Subject::Key(_) | Subject::Of(_, Attribute::Key(_))) => 0,
-                None => return None,
-            };
-            let start = match since {
-                Some(number) => self.starts[index][*number]?,
-                None => 0,
-            };
-            let change = value.saturating_sub(start);
-            sum = if *is_negative { sum.saturating_sub(change) } else { sum.saturating_add(change) };
-        }
-        is_known.then_some(Value::Number(sum))
-    }
-
-    fn value(&self, subject: &Subject, node: Option<NodeId>, source: &mut dyn Source) -> Option<Value> {
-        match subject {
-            Subject::Time => source.time().map(Value::time),
-            Subject::Measure(name) => source.measure(name).map(Value::whole),
-            Subject::Of(of, Attribute::Field(field)) => {
-                source.field(of.or(node)?, field).or_else(|| self.known.value(subject, node))
-            }
-            _ => self.known.value(subject, node),
-        }
+impl Observed {
+    /// Returns the needs that have come up from the event `from` on, the most serious first.
+    pub fn needs(&self, from: EventId) -> Vec<Need> {
+        self.evidence.needs(&self.condition, from)
     }
 }
 
-/// The moments at which conditions change between true, false and unknown.
 #[derive(Clone, Debug)]
-pub struct Steps(Vec<Log<Step>>);
+pub struct Follower {
+    cluster: Cluster,
+    known: Known,
+    timelines: Vec<Timeline>,
+    /// The state of each node as a record; `None` if states are not known.
+    states: Vec<Data>,
+    /// The nodes whose states or facts have changed since the timelines got them.
+    stale: SortedSet<NodeId>,
+    /// The number of nodes that have not booted yet. The first boots of all nodes count as one step.
+    unborn: usize,
+    last_boot: Option<EventId>,
+}
 
-impl Steps {
-    pub fn new(conditions: usize) -> Self {
-        Steps(vec![Log::new(); conditions])
-    }
+#[derive(Clone, Debug)]
+struct Timeline {
+    condition: Arc<Condition>,
+    tracker: Tracker,
+    steps: Log<Step>,
+    /// The last moment at which a value in the condition has changed.
+    touched: (EventId, SimTime),
+    evidence: Evidence,
+}
 
-    pub fn record(&mut self, followed: &Followed, event: EventId, time: SimTime, source: &mut dyn Source) {
-        for (index, steps) in self.0.iter_mut().enumerate() {
-            steps.extend(next(followed, index, steps.last(), event, time, source));
+impl Follower {
+    pub fn new(cluster: &Cluster, conditions: &[Arc<Condition>]) -> Self {
+        let timeline = |condition: &Arc<Condition>| Timeline {
+            condition: condition.clone(),
+            tracker: Tracker::new(cluster, condition),
+            steps: Log::new(),
+            touched: (EventId(0), SimTime::ZERO),
+            evidence: Evidence::new(condition),
+        };
+
+        let mut known = Known::new(cluster, conditions);
+        let (late, early): (Vec<NodeId>, Vec<NodeId>) = cluster.ids().partition(|node| starts_late(cluster, *node));
+        for node in late {
+            known.crash(node);
+        }
+
+        Follower {
+            cluster: cluster.clone(),
+            known,
+            timelines: conditions.iter().map(timeline).collect(),
+            states: vec![Data::None; cluster.len()],
+            stale: cluster.ids().collect(),
+            unborn: early.len(),
+            last_boot: None,
         }
     }
 
-    /// Records the present values of conditions that are false, because claims can count from this moment on.
-    pub fn refresh(&mut self, followed: &Followed, event: EventId, time: SimTime, source: &mut dyn Source) {
-        for (index, steps) in self.0.iter_mut().enumerate() {
-            if steps.last().is_some_and(|last| last.holds == Some(false))
-                && followed.holds(index, source) == Some(false)
-            {
-                let values = followed.values_in_words(index, source).into();
-                steps.push(Step { event, time, holds: Some(false), values });
+    pub fn known(&self) -> &Known {
+        &self.known
+    }
+
+    pub fn conditions(&self) -> impl Iterator<Item = &Arc<Condition>> {
+        self.timelines.iter().map(|timeline| &timeline.condition)
+    }
+
+    pub fn state(&self, node: NodeId) -> &Data {
+        &self.states[node.index()]
+    }
+}
+
+// The events of a run.
+impl Follower {
+    pub fn event<N: Node>(&mut self, event: &Event<'_, N>, source: &dyn Source) {
+        match event.what {
+            What::Boot { .. } => self.last_boot = Some(event.id),
+            What::Send { .. } | What::Lost { .. } | What::Fault { .. } => {}
+            What::Fact(_) if event.cause.is_some() && event.cause == self.last_boot => {}
+            _ => self.end_first_boots(),
+        }
+
+        match (&event.what, event.node) {
+            (What::Fact(fact), Some(node)) => self.fact(event.time, node, fact),
+            (What::Boot { .. }, Some(node)) => self.boot(node),
+            (What::Operation { operation, label }, _) => self.operation(operation, *label, source),
+            (What::Fault { fault, label, ends }, _) => self.fault(fault, label.filter(|_| !ends), source),
+            _ => {}
+        }
+
+        if let What::Operation { label: Some(_), .. } | What::Fault { label: Some(_), .. } = event.what {
+            self.refresh(event.id, source);
+        }
+    }
+
+    /// Records that something else than a boot has happened, so that conditions do not wait for the other nodes.
+    pub fn end_first_boots(&mut self) {
+        self.unborn = 0;
+    }
+
+    /// Returns whether the nodes are still in their first boots at this time.
+    pub fn is_booting(&self, time: SimTime) -> bool {
+        self.unborn > 0 && time == SimTime::ZERO
+    }
+
+    pub fn boot(&mut self, node: NodeId) {
+        self.unborn = self.unborn.saturating_sub(1);
+        self.known.boot(node);
+        self.touch(node);
+    }
+
+    pub fn fact(&mut self, time: SimTime, node: NodeId, fact: &Fact) {
+        self.known.fact(time, node, fact);
+        self.touch(node);
+    }
+
+    pub fn badge(&mut self, node: NodeId, badge: &Badge) {
+        if self.known.badge(node, badge) {
+            self.touch(node);
+        }
+    }
+
+    pub fn operation(&mut self, operation: &Operation, label: Option<&str>, source: &dyn Source) {
+        self.known.operation(operation);
+        self.begin(label, source);
+    }
+
+    /// Adds a fault, or the end of one. `label` is that of a fault that begins.
+    pub fn fault(&mut self, fault: &Fault, label: Option<&str>, source: &dyn Source) {
+        self.known.fault(fault);
+        if let Fault::Crash(node) | Fault::Pause(node) | Fault::Resume(node) = fault {
+            self.touch(*node);
+        }
+        self.begin(label, source);
+    }
+
+    pub fn set_state(&mut self, node: NodeId, record: Data) {
+        self.states[node.index()] = record;
+        self.stale.insert(node);
+    }
+
+    pub fn set_messages(&mut self, messages: &[Possible]) {
+        for timeline in &mut self.timelines {
+            let kinds = timeline.condition.kinds();
+            let own = messages.iter().filter(|it| kinds.iter().any(|(kind, _)| *kind == it.message.kind));
+            timeline.tracker.set_messages(own.cloned().collect());
+        }
+    }
+
+    fn touch(&mut self, node: NodeId) {
+        if self.known.has_node_facts() {
+            self.stale.insert(node);
+        }
+    }
+
+    /// Records the values from which changes count, at a moment with a label.
+    fn begin(&mut self, label: Option<&str>, source: &dyn Source) {
+        let Some(label) = label else { return };
+        self.pass_values(source);
+        for Timeline { condition, tracker, .. } in &mut self.timelines {
+            for (index, (_, operand)) in condition.starts.iter().enumerate().filter(|(_, it)| *it.0.text == *label) {
+                let start = match Evaluation::new(&mut tracker.world, &mut Constants).cases(operand).pop() {
+                    Some((_, Value::Is(value))) => value,
+                    // A value that does not exist yet counts as 0.
+                    _ => Data::Stored(Datum::Absent),
+                };
+                tracker.set_start(index, start);
             }
         }
     }
 
-    /// Returns the steps of a condition up to now, in order.
-    pub fn until(
-        &self,
-        followed: &Followed,
-        index: usize,
-        event: EventId,
-        time: SimTime,
-        source: &mut dyn Source,
-    ) -> Vec<Step> {
-        let steps = &self.0[index];
-        steps.iter().cloned().chain(next(followed, index, steps.last(), event, time, source)).collect()
+    /// Gives each tracker the present values.
+    fn pass_values(&mut self, source: &dyn Source) {
+        for timeline in &mut self.timelines {
+            timeline.take_values(&self.known, &self.states, &self.stale, source);
+        }
+        self.stale.clear();
     }
 }
 
-fn next(
-    followed: &Followed,
-    index: usize,
-    last: Option<&Step>,
-    event: EventId,
-    time: SimTime,
-    source: &mut dyn Source,
-) -> Option<Step> {
-    let holds = followed.holds(index, source);
-    let is_new = last.map_or(holds.is_some(), |last| last.holds != holds);
-    is_new.then(|| Step { event, time, holds, values: followed.values_in_words(index, source).into() })
-}
+// The results.
+impl Follower {
+    /// Judges the conditions at the end of a step, whose last event this is.
+    pub fn settle(&mut self, event: EventId, source: &dyn Source) {
+        if self.is_booting(source.time()) {
+            return;
+        }
+        self.pass_values(source);
+        for timeline in &mut self.timelines {
+            timeline.settle(event, source.time());
+        }
+    }
 
-/// Part of a state that is the same in all states of a search. It makes no difference between two of them, so they are compared without it.
-#[derive(Clone, Debug, Default)]
-pub struct Apart<T>(pub T);
+    /// Records the present values of the conditions that stay false, because claims can count from this moment on.
+    pub fn refresh(&mut self, event: EventId, source: &dyn Source) {
+        self.pass_values(source);
+        for timeline in &mut self.timelines {
+            let is_false = timeline.steps.last().is_some_and(|last| last.holds == Some(false));
+            if is_false && timeline.condition.holds(&mut timeline.tracker.world) == Some(false) {
+                let step = timeline.step(event, source.time(), Some(false));
+                timeline.steps.push(step);
+            }
+        }
+    }
 
-impl<T> PartialEq for Apart<T> {
-    fn eq(&self, _: &Self) -> bool {
-        true
+    /// Returns whether a condition, given by its index, was true at the end of the last step; `None` if it was unknown.
+    pub fn holds(&self, index: usize) -> Option<bool> {
+        self.timelines[index].tracker.holds()
+    }
+
+    /// Returns the result for a condition if the run ends with this event.
+    pub fn observed(&self, index: usize, event: EventId, source: &dyn Source) -> Observed {
+        let mut timeline = self.timelines[index].clone();
+        timeline.take_values(&self.known, &self.states, &self.stale, source);
+        timeline.settle(event, source.time());
+
+        // A condition that is still not true can have other values by now.
+        let mut steps: Vec<Step> = timeline.steps.iter().cloned().collect();
+        let (holds, (event, time)) = (timeline.tracker.holds(), timeline.touched);
+        if holds != Some(true) && steps.last().is_none_or(|step| step.event <= event) {
+            steps.push(timeline.step(event, time, holds));
+        }
+
+        timeline.evidence.add_declared(&timeline.condition, &self.known);
+        Observed { condition: timeline.condition, steps: Ok(steps), evidence: timeline.evidence }
+    }
+
+    /// Returns everything that has a value in a condition, as it is written and with its present value. Of the nodes that a variable
+    /// stands for, those without such a value are left out.
+    pub fn values(&mut self, index: usize, source: &dyn Source) -> Vec<(String, Option<String>)> {
+        self.pass_values(source);
+        let Timeline { condition, tracker, .. } = &self.timelines[index];
+        let in_words = |value: Option<&Data>| value.map(|value| value.words(&self.cluster));
+
+        let subjects = condition.subjects.iter().zip(&tracker.world.subjects);
+        let mut values: Vec<_> = subjects
+            .map(|((_, span), it)| (condition.text[span.clone()].to_owned(), in_words(it.as_ref())))
+            .collect();
+        for (nodes, name) in &condition.fields {
+            for node in nodes.iter() {
+                let path = format!("{}.{}", self.cluster.name(*node), name.text);
+                let value = in_words(tracker.node(*node).field_of_node(&name.text, &self.cluster));
+                if (value.is_some() || nodes.len() == 1) && values.iter().all(|(known, _)| *known != path) {
+                    values.push((path, value));
+                }
+            }
+        }
+        values
     }
 }
 
-impl<T> Eq for Apart<T> {}
-
-impl<T> Hash for Apart<T> {
-    fn hash<H: Hasher>(&self, _: &mut H) {}
-}
-
-impl<T> Deref for Apart<T> {
-    type Target = T;
-
-    fn deref(&self) -> &T {
-        &self.0
+impl Timeline {
+    fn take_values(&mut self, known: &Known, states: &[Data], stale: &SortedSet<NodeId>, source: &dyn Source) {
+        for node in stale.iter().filter(|_| self.condition.reads_states()) {
+            self.tracker.set_node(*node, known.complete(*node, &states[node.index()], &self.condition));
+        }
+        for (index, (subject, _)) in self.condition.subjects.iter().enumerate() {
+            let value = match subject {
+                Subject::Time => Some(Data::Time(source.time().0.into())),
+                Subject::Measure(name) => source.measure(name).map(Data::whole),
+                _ => known.value(subject),
+            };
+            self.tracker.set_subject(index, value);
+        }
     }
-}
 
-impl<T> DerefMut for Apart<T> {
-    fn deref_mut(&mut self) -> &mut T {
-        &mut self.0
+    fn settle(&mut self, event: EventId, time: SimTime) {
+        if !self.tracker.update() {
+            return;
+        }
+        self.touched = (event, time);
+        self.evidence.advance(event, self.tracker.requirements());
+
+        let holds = self.tracker.holds();
+        if self.steps.last().is_none_or(|last| last.holds != holds) {
+            let step = self.step(event, time, holds);
+            self.steps.push(step);
+        }
+    }
+
+    fn step(&mut self, event: EventId, time: SimTime, holds: Option<bool>) -> Step {
+        let values = self.condition.witnesses_with_values(&mut self.tracker.world).join(", ").into();
+        Step { event, time, holds, values }
     }
 }

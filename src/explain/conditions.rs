@@ -1,18 +1,13 @@
 //! Conditions on a recorded run.
 
 use crate::lists::sorted_distinct;
-use pessimist_condition::{Condition, Followed, Names, Problem};
+use pessimist_condition::{Condition, Follower, Names, Observed, Problem};
 use pessimist_node::{EventId, Fact, Op};
 use pessimist_trace::{EventKind, Trace};
+use std::sync::Arc;
 
-const WITH_STATES: &str = "use it after r in the debugger, or in  expect: [Eventually(that: ..)]";
-
-/// Parses a condition that names only what the trace has. `has_states`: the fields of nodes' states are known as well.
-pub fn condition_in(trace: &Trace, text: &str, has_states: bool) -> Result<Condition, Box<Problem>> {
-    if let Some(function) = Condition::parse_as_function(text).filter(|_| has_states) {
-        return Ok(function);
-    }
-
+/// Parses a condition whose keys and labels are those of a trace.
+pub fn condition_in(trace: &Trace, text: &str) -> Result<Condition, Box<Problem>> {
     let operations = || trace.operations().iter().map(|record| &record.operation.op);
     let is_own = |op: &Op| matches!(op, Op::Do(..)) && op.transaction().is_none();
     let stored = trace.ids().filter_map(|id| match trace.fact(id) {
@@ -26,41 +21,37 @@ pub fn condition_in(trace: &Trace, text: &str, has_states: bool) -> Result<Condi
     let faults = trace.faults().iter().filter_map(|record| record.label.as_deref());
     let labels = faults.chain(trace.operations().iter().filter_map(|record| record.label.as_deref()));
     let labels = Some(labels.map(str::to_owned).collect());
-    let names = Names { cluster: trace.cluster(), keys: Some(keys), labels, measures: Vec::new(), has_states };
-    let condition = Condition::parse(text, &names).map_err(|mut problem| {
-        if !has_states && text[..problem.span.start].ends_with('.') {
-            problem.label = WITH_STATES.to_owned();
-        }
-        problem
-    })?;
+    Condition::parse(text, &Names { cluster: trace.cluster(), keys: Some(keys), labels, measures: Vec::new() })
+}
 
-    if condition.formula().is_some() && !has_states {
-        let message = "this condition needs the states of nodes, and here only facts are known".to_owned();
-        let label = WITH_STATES.to_owned();
-        return Err(Box::new(Problem { message, span: 0..text.len(), label, ..Problem::default() }));
+/// Judges a condition by the facts of a trace alone. Each step of the result has the first event of its handler.
+pub fn observe_facts(trace: &Trace, condition: &Arc<Condition>) -> Option<Observed> {
+    let mut follower = Follower::new(trace.cluster(), std::slice::from_ref(condition));
+    for id in trace.ids() {
+        follow(trace, id, &mut follower);
+        if !goes_on(trace, id) {
+            follower.settle(trace.handler_of(id), &trace.record(id).time());
+        }
     }
-    Ok(condition)
+    let last = trace.ids().next_back()?;
+    Some(follower.observed(0, trace.handler_of(last), &trace.record(last).time()))
 }
 
 /// Passes an event of a trace to conditions. Returns whether it can change them.
-pub fn follow(trace: &Trace, id: EventId, followed: &mut Followed) -> bool {
-    let (record, node) = (trace.record(id), trace.node(id));
-    let known = &mut followed.known;
-    match (record.kind(), node) {
-        (EventKind::Boot, Some(node)) => known.boot(node),
-        (EventKind::Fact, Some(node)) => {
-            let Some(fact) = trace.fact(id) else { return false };
-            known.fact(record.time(), node, fact);
+pub(crate) fn follow(trace: &Trace, id: EventId, follower: &mut Follower) -> bool {
+    let (record, time) = (trace.record(id), trace.record(id).time());
+    if !matches!(trace.record(trace.handler_of(id)).kind(), EventKind::Boot | EventKind::Fault) {
+        follower.end_first_boots();
+    }
+
+    match (record.kind(), trace.node(id)) {
+        (EventKind::Boot, Some(node)) => follower.boot(node),
+        (EventKind::Fact, Some(node)) if let Some(fact) = trace.fact(id) => follower.fact(time, node, fact),
+        (EventKind::Operation, _) if let Some(call) = trace.operation(id) => {
+            follower.operation(&call.operation, call.label.as_deref(), &time);
         }
-        (EventKind::Operation, _) => {
-            let Some(operation) = trace.operation(id) else { return false };
-            known.operation(&operation.operation);
-            operation.label.iter().for_each(|label| followed.begin(label, &mut ()));
-        }
-        (EventKind::Fault, _) => {
-            let Some(fault) = trace.fault(id) else { return false };
-            known.fault(&fault.fault);
-            fault.label.iter().filter(|_| !fault.ends).for_each(|label| followed.begin(label, &mut ()));
+        (EventKind::Fault, _) if let Some(fault) = trace.fault(id) => {
+            follower.fault(&fault.fault, fault.label.as_deref().filter(|_| !fault.ends), &time);
         }
         _ => return false,
     }

@@ -23,7 +23,7 @@ mod why;
 mod words;
 
 pub use chart::{Arrow, Chart, ChartRequest, ChartRow, Glyphs, change_text};
-pub use conditions::{condition_in, follow, goes_on};
+pub use conditions::{condition_in, goes_on, observe_facts};
 pub use counts::{facts_by_node, messages_by_kind};
 pub use events::is_repair;
 pub use lanes::{Stroke, draw_strokes, short_names};

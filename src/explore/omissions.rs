@@ -5,7 +5,6 @@
 use crate::proof::proof_bounds;
 use pessimist_check::watch::{Goal, JUDGED};
 use pessimist_check::{Claim, Invariant, Property, State, condition};
-use pessimist_condition::{Condition, Formula};
 use pessimist_kernel::search::{Bounds, Network, Space};
 use pessimist_kernel::{
     Action, CLIENTS, Choice, Law, Link, LinkAction, MessageAction, NodeAction, NodeSelector, OnCut, Order, Pattern,
@@ -267,15 +266,13 @@ fn use_of_condition(scenario: &Scenario, invariant: &Invariant) -> Use {
     if scenario.exploration.invariants.iter().any(|searched| searched.text() == invariant.that.trim()) {
         return Use::Used;
     }
-    let parsed = Condition::parse_as_function(&invariant.that)
-        .or_else(|| condition(&invariant.that, &scenario.plan.cluster).ok());
-    let Some(parsed) = parsed else { return Use::Impossible };
+    let Ok(parsed) = condition(&invariant.that, &scenario.plan.cluster) else { return Use::Impossible };
     if invariant.after.is_some() || parsed.beyond_searches().is_some() {
         return Use::Impossible;
     }
 
     // Only this network remembers the messages that were sent.
-    let is_about_sent = parsed.formula().and_then(Formula::about_sent).is_some();
+    let is_about_sent = parsed.about_sent().is_some();
     let network = if is_about_sent { "network: Duplicating, drops: 0, " } else { "" };
     Use::Needs(format!("{network}always: [{}]", quoted(&invariant.that)))
 }

@@ -1,9 +1,8 @@
 //! The verdicts of a search about each promise and goal, and whether they match the scenario's expectations.
 
 use super::{Ended, Limits, Marks, Report, Scorecard};
-use pessimist_check::watch::{Goal, Wanted, judged_condition};
+use pessimist_check::watch::{Goal, Wanted};
 use pessimist_check::{Claim, Property, Ruling, unseen};
-use pessimist_condition::NO_INSTANCE;
 use pessimist_explain::Standing;
 use pessimist_scenario::{Exploration, Scenario};
 
@@ -93,13 +92,16 @@ impl<'a> Searched<'a> {
         indices.map(|index| wanted.always[index]).collect()
     }
 
-    /// Returns the conditions that were never known, or never had an instance. The list is empty if the search found a failing run.
+    /// Returns the conditions that had nothing to judge. The list is empty if the search found a failing run.
     pub fn unjudged_conditions(self) -> Vec<&'a str> {
-        let Exploration { wanted, invariants, .. } = self.exploration;
-        let mark = |index: usize| judged_condition(wanted, invariants.len(), index);
-        let is_idle = |index: usize| mark(index).is_some_and(|mark| self.report.met >> mark & 1 == 0);
-        let indices = (0..invariants.len()).filter(|index| self.report.found.is_none() && is_idle(*index));
-        indices.map(|index| invariants[index].text()).collect()
+        let invariants = self.exploration.invariants.iter().enumerate();
+        invariants.filter(|(index, _)| self.lack_of(*index).is_some()).map(|(_, it)| it.text()).collect()
+    }
+
+    /// Returns the reason why the invariant with this index had nothing to judge.
+    fn lack_of(self, invariant: usize) -> Option<&'a str> {
+        let (_, lack) = self.report.unjudged_invariants.iter().find(|(index, _)| *index == invariant)?;
+        self.report.found.is_none().then_some(lack)
     }
 
     fn expects_broken(self, property: Property) -> bool {
@@ -133,11 +135,9 @@ impl<'a> Searched<'a> {
                 (false, false) => verdict(Standing::Held, format!("{property}: {kept}")),
             }
         });
-        let conditions = self.exploration.invariants.iter().map(|condition| {
-            let has_premise = condition.formula().is_some_and(|formula| formula.premise().is_some());
+        let conditions = self.exploration.invariants.iter().enumerate().map(|(index, condition)| {
             let condition = condition.text();
-            if self.unjudged_conditions().contains(&condition) {
-                let why = if has_premise { NO_INSTANCE } else { "it was never known" };
+            if let Some(why) = self.lack_of(index) {
                 return verdict(Standing::Broken, format!("{condition}: {why}"));
             }
             match (self.is_false(condition), self.expects_false(condition)) {

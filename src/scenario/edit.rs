@@ -39,9 +39,9 @@ impl Scenario {
         let mut tree = self.tree.clone();
         // The network decides which server is the nearest, and whether shrinking may reorder messages.
         let needs_network = tree.field("contacts").is_some() || self.plan.link.order == Order::Fifo;
-        // The field `explore` decides whether formulas see a message that has arrived.
-        let has_formulas = self.exploration.invariants.iter().any(|condition| condition.formula().is_some());
-        let needs_explore = has_formulas && keeps_messages(&self.exploration.bounds);
+        // The field `explore` decides whether conditions see a message that has arrived.
+        let reads_states = self.exploration.invariants.iter().any(|condition| condition.reads_states());
+        let needs_explore = reads_states && keeps_messages(&self.exploration.bounds);
         let is_needed = |name: &str| {
             !WITHOUT.contains(&name) || (needs_network && name == "network") || (needs_explore && name == "explore")
         };

@@ -2,10 +2,10 @@
 
 use crate::{Choice, MAELSTROM, Scenario, Shown};
 use pessimist_check::{Claim, Property};
-use pessimist_condition::{Condition, Formula};
+use pessimist_condition::Condition;
 
 /// Returns the conditions in the field `prove`.
-pub fn invariant(scenario: &Scenario) -> &[Formula] {
+pub fn invariant(scenario: &Scenario) -> &[Condition] {
     &scenario.invariant
 }
 

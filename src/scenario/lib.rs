@@ -92,7 +92,7 @@ pub use run::outline::{Outline, Part, mix};
 pub use run::own_code::fields::Field;
 pub use run::own_code::lines::{line_in, steps_of_line};
 pub use run::own_code::values::{CodeRow, LinePart, values_of_step};
-pub use run::own_code::why_not::{Missing, WhyNotAnswer};
+pub use run::own_code::why_not::{Missing, WhyNotAnswer, condition_steps};
 pub use run::own_code::writes::{FieldHistory, field_history};
 pub use run::recorded_session::{
     Reopened, Rerun, Unopened, is_logged, is_unread, logged_run, logged_scenario, mark_unread, reopen, run_again,
@@ -117,7 +117,7 @@ pub use text::{diagnostic, syntax};
 use diagnostic::Checked;
 use language::{decode, variant};
 use pessimist_check::{Answer, Claim, Question};
-use pessimist_condition::{Condition, Formula};
+use pessimist_condition::Condition;
 use pessimist_kernel::{Action, Plan};
 use pessimist_node::SimTime;
 use pessimist_trace::{Decoded, decode, scenario_hash};
@@ -170,7 +170,7 @@ pub struct Scenario {
     /// 16 hexadecimal digits of the content's BLAKE3 hash.
     pub hash: String,
     choices: Vec<Vec<Choice>>,
-    invariant: Vec<Formula>,
+    invariant: Vec<Condition>,
     kinds: KindNames,
     prices: Option<Prices>,
     contacts: Option<Contacts>,

@@ -327,7 +327,7 @@ fn failing_seeds(scenario: &Scenario, runner: &dyn Runner, seeds: u32) -> Result
     }
 
     for index in grounds.unjudged() {
-        card.add(&scenario.expect[*index].text, Ruling::NothingToJudge);
+        card.add(&scenario.expect[index].text, Ruling::NothingToJudge);
     }
     match card.conclude() {
         Conclusion::Held | Conclusion::Broken => Ok(failures.into()),

@@ -1,7 +1,7 @@
 //! A student's folder, and its tests. They are those of `pessimist test`.
 
 use pessimist::scenario::{Registry, Scenario};
-use pessimist_condition::Formula;
+use pessimist_condition::Condition;
 use pessimist_course::{
     Command, FilesInMemory, Finding, PROGRAM_CONDITIONS, PublicTest, Settings, Tested, Tester, assignment_tests,
     copied_scenarios, version_record, with_files_in_memory,
@@ -97,7 +97,7 @@ impl Folder {
         let mut conditions = invariant(scenario).to_vec();
         for (_, text) in conditions_in(text(PROGRAM_CONDITIONS)?) {
             if conditions.iter().all(|condition| condition.text() != text) {
-                conditions.push(Formula::parse(&text, &scenario.plan.cluster).map_err(|it| it.underlined(&text))?);
+                conditions.push(Condition::parse_for_proof(&text, &scenario.plan.cluster).map_err(|it| it.underlined(&text))?);
             }
         }
         // The test's finding already shows why the conditions were refused.

@@ -28,7 +28,7 @@ fn an_invariant_is_judged_after_each_handler() {
     // One handler of n1 stores both accounts.
     let history = "c1 puts #0 1\n n1 holds 60\n n1 holds-y 40\n n1 boots\n n1 holds 50\n n2 boots\n n1 holds-y 50";
     let (holds, text) = verdict(history, always("x + y = 100", None));
-    assert_eq!((holds, text.as_str()), (false, "x + y = 100 is false at 0.007 (e7): x 50, y 40"));
+    assert_eq!((holds, text.as_str()), (false, "x + y = 100 is false at 0.007 (e7): x = 50, y = 40"));
     let (holds, text) = verdict(history, always("x + y >= 90", None));
     assert_eq!((holds, text.as_str()), (true, "x + y >= 90 from 0.005 on"));
 }
@@ -46,8 +46,8 @@ fn an_invariant_can_begin_at_a_label() {
 #[test]
 fn the_values_are_those_of_the_moment_from_which_an_invariant_counts() {
     let history = "c1 puts #0 1 \n n1 holds 1 \n n1 boots \n n1 holds 2 \n mark calm \n n1 holds 3 \n n1 boots";
-    assert_eq!(verdict(history, always("x = 9", None)).1, "x = 9 is false at 0.004 (e4): x 1");
-    assert_eq!(verdict(history, always("x = 9", Some("calm"))).1, "x = 9 is false at 0.007 (e7): x 2");
+    assert_eq!(verdict(history, always("x = 9", None)).1, "x = 9 is false at 0.004 (e4): x = 1");
+    assert_eq!(verdict(history, always("x = 9", Some("calm"))).1, "x = 9 is false at 0.007 (e7): x = 2");
 }
 
 #[test]
@@ -70,7 +70,10 @@ fn a_missed_claim_has_its_reason_as_data() {
 #[test]
 fn a_condition_that_was_never_known_proves_nothing() {
     let (holds, text) = verdict("n1 leads 1", always("x >= 0", None));
-    assert_eq!((holds, text.as_str()), (false, "nothing to judge: x >= 0 was never known"));
+    assert_eq!(
+        (holds, text.as_str()),
+        (false, "x >= 0: nothing to judge: `x >= 0` never had a value on both sides when it mattered")
+    );
 }
 
 #[test]

@@ -8,10 +8,6 @@ use crate::run_details;
 use pessimist_node::{EventId, SharedSort, SimTime};
 use pessimist_trace::count_of;
 
-/// The remark about a condition of `Eventually` that no run can miss.
-pub const TRUE_FROM_START: &str =
-    "it is true from the start, so it checks nothing. For the end of the run, add `after: End`";
-
 impl Judge {
     pub(super) fn find_at_end(&self, that: &State, end: SimTime) -> Finding {
         let last = self.history.now();
@@ -25,11 +21,7 @@ impl Judge {
             _ => self.first(that, last, end).is_some(),
         };
         if is_true {
-            let remark = match that {
-                State::Meets(text) if self.condition_words(text).is_none() => self.remark_about(text),
-                _ => String::new(),
-            };
-            return Finding::held(format!("{what} at the end{remark}"), Some(last.event));
+            return Finding::held(format!("{what} at the end"), Some(last.event));
         }
 
         self.without_evidence(that, &what).unwrap_or_else(|| {
@@ -87,9 +79,10 @@ impl Judge {
         (moment.time > SimTime::ZERO).then_some(moment.event)
     }
 
+    /// Returns whether a condition is true as soon as the nodes have booted.
     pub(super) fn is_true_from_start(&self, condition: &str) -> bool {
-        self.meeting_steps(condition)
-            .is_some_and(|steps| steps.iter().any(|(at, holds)| *holds && at.time == SimTime::ZERO))
+        let steps = self.meeting_steps(condition).unwrap_or_default();
+        steps.first().is_some_and(|(at, holds)| *holds && at.time == SimTime::ZERO)
     }
 }
 
@@ -137,9 +130,4 @@ pub fn losses_of_goal(judge: &Judge, claim: &Claim) -> Vec<SimTime> {
     let steps = steps.unwrap_or_default();
     let losses = steps.windows(2).filter(|pair| matches!(pair, [(_, true), (_, false)]));
     losses.map(|pair| pair[1].0.time).collect()
-}
-
-/// Returns whether a claim waits for a condition that is true before anything has happened.
-pub fn is_true_from_start(judge: &Judge, claim: &Claim) -> bool {
-    matches!(claim, Claim::Eventually { that: State::Meets(text), after: None, .. } if judge.is_true_from_start(text))
 }

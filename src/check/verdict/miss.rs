@@ -2,7 +2,6 @@
 
 use super::Ruling;
 use crate::claim::Claim;
-use crate::conditions::condition_of;
 use crate::judge::Judge;
 use crate::property::Property;
 use crate::violation::Violation;
@@ -15,6 +14,8 @@ pub enum Miss {
     NeverHappened,
     /// The run gave the claim nothing to judge, or the judge found no answer.
     Unjudged,
+    /// The claim's condition has lacked a value or a fact. Another run can supply it: see [`needs`](crate::needs).
+    NoEvidence,
     /// A fault had to wait for a leader, so the run ends before the claim's moment or deadline.
     Postponed,
     /// The goal is met at the end of the run, but the nodes keep losing it if the run goes on.
@@ -56,11 +57,6 @@ pub fn miss(judge: &Judge, claim: &Claim, end: SimTime) -> Option<Miss> {
 pub fn lack(judge: &Judge, claim: &Claim, end: SimTime) -> Option<String> {
     let finding = judge.find(claim, end);
     (finding.ruling == Ruling::NothingToJudge).then(|| finding.lack.unwrap_or(finding.text))
-}
-
-/// Returns the reasons why the condition of a claim may have said nothing in this run.
-pub fn doubts(judge: &Judge, claim: &Claim) -> Vec<String> {
-    condition_of(claim).map(|condition| judge.doubts_about(condition)).unwrap_or_default()
 }
 
 /// Returns whether a violation is a fact about the moment of its event, whatever happens later. Otherwise only the end of the run shows

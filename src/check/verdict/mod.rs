@@ -15,8 +15,8 @@ mod states;
 
 pub use code_failure::tells_of_code_failure;
 pub use defaults::{Applicable, applicable_properties};
-pub use end::{TRUE_FROM_START, can_be_lost, deciding_event, is_true_from_start, losses_of_goal};
-pub use miss::{Miss, doubts, is_momentary, lack, miss};
+pub use end::{can_be_lost, deciding_event, losses_of_goal};
+pub use miss::{Miss, is_momentary, lack, miss};
 
 use crate::claim::{Answer, Claim, Measure};
 use crate::history::{Ending, OperationHistory};
@@ -25,6 +25,7 @@ use crate::judge::consistency::Ordered;
 use crate::measures::short;
 use crate::measures::table::Unmeasured;
 use crate::property::{Observations, Property, declaration, missing_progress};
+use pessimist_condition::Demand;
 use pessimist_node::{Datum, EventId, FactKind, SimTime};
 
 /// The judge's verdict on a claim.
@@ -65,12 +66,14 @@ pub(super) struct Finding {
     /// Whether it is false only because nothing of the kind happened. Then the opposite claim is not true either: it has
     /// nothing to judge.
     is_absent: bool,
+    /// Whether it has nothing to judge although its goal was reached. Then the opposite claim is false.
+    is_reached: bool,
 }
 
 impl Finding {
     fn new(miss: Option<Miss>, text: String, event: Option<EventId>) -> Self {
         let ruling = if miss.is_none() { Ruling::Held } else { Ruling::Broken };
-        Finding { ruling, text, event, miss, lack: None, is_absent: false }
+        Finding { ruling, text, event, miss, lack: None, is_absent: false, is_reached: false }
     }
 
     pub fn held(text: String, event: Option<EventId>) -> Self {
@@ -102,14 +105,50 @@ impl Finding {
         Finding { ruling: Ruling::Undecided, ..Finding::missed(Miss::Unjudged, text, None) }
     }
 
+    /// Returns whether the values of the claim's condition have led to it, and not something else, such as a label that never happened.
+    pub fn is_about_values(&self) -> bool {
+        let is_never_known = self.ruling == Ruling::NothingToJudge && self.miss == Some(Miss::Unjudged);
+        is_never_known || matches!(self.miss, None | Some(Miss::False(_) | Miss::NotReached(_) | Miss::Late(_)))
+    }
+
+    /// Returns the result for a condition that has lacked a value. A violation stays one, but nothing passes.
+    pub fn lacking(self, claim: &Claim, name: &str, lack: &str, demand: Demand) -> Self {
+        match self.miss {
+            Some(Miss::NotReached(_)) => {
+                Finding { is_absent: demand == Demand::ForAnyPass, text: format!("{}; {lack}", self.text), ..self }
+            }
+            Some(Miss::False(_) | Miss::Late(_)) => self,
+            _ => {
+                let nothing = Finding::nothing(&format!("{name}: "), lack);
+                Finding {
+                    miss: Some(Miss::NoEvidence),
+                    is_reached: matches!(claim, Claim::Eventually { .. }),
+                    ..nothing
+                }
+            }
+        }
+    }
+
+    pub fn is_broken(&self) -> bool {
+        self.ruling == Ruling::Broken
+    }
+
+    pub fn with_remark(self, remark: &str) -> Self {
+        if self.ruling != Ruling::Held {
+            return self;
+        }
+        Finding { text: format!("{}, but note: {remark}", self.text), ..self }
+    }
+
     fn negated(self) -> Self {
         let (ruling, miss) = match self.ruling {
             Ruling::Held => (Ruling::Broken, Some(Miss::Opposite)),
             Ruling::Broken if self.is_absent => (Ruling::NothingToJudge, self.miss),
             Ruling::Broken => (Ruling::Held, None),
+            Ruling::NothingToJudge if self.is_reached => (Ruling::Broken, Some(Miss::Opposite)),
             open => (open, self.miss),
         };
-        Finding { ruling, miss, is_absent: false, ..self }
+        Finding { ruling, miss, is_absent: false, is_reached: false, ..self }
     }
 }
 
@@ -152,8 +191,10 @@ impl Judge {
         match claim {
             Claim::Holds(property) => self.find_property(*property),
             Claim::Violated(property) => self.find_property(*property).negated(),
-            Claim::Eventually { that, after, within } => self.find_state(that, after.as_ref(), *within, end),
-            Claim::Always(invariant) => self.find_always(invariant, end),
+            Claim::Eventually { that, after, within } => {
+                self.unless_without_evidence(claim, self.find_state(that, after.as_ref(), *within, end), end)
+            }
+            Claim::Always(invariant) => self.unless_without_evidence(claim, self.find_always(invariant, end), end),
             Claim::Durable(label) => self.find_durable(label, end),
             Claim::Got(label, value) => self.find_result(label, value, end),
             Claim::Ok(label) => self.find_endings(label, "ok", end),
@@ -174,6 +215,7 @@ impl Judge {
                 let finding = self.find(claim, end);
                 let how = match finding.ruling {
                     Ruling::Held => ", which was not expected",
+                    Ruling::NothingToJudge if finding.is_reached => "; but it is true, which was not expected",
                     Ruling::Broken if finding.is_absent => ": nothing to judge",
                     Ruling::Broken => ", as expected",
                     Ruling::NothingToJudge | Ruling::Undecided => "",

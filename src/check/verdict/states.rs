@@ -1,12 +1,16 @@
 //! Claims about states that a run must reach in time: [`Claim::Eventually`](crate::Claim::Eventually).
 
-use super::{Finding, Miss, TRUE_FROM_START, undeclared};
+use super::{Finding, Miss, undeclared};
 use crate::claim::{Since, State};
 use crate::history::{Ending, Moment, OperationHistory};
 use crate::judge::Judge;
 use crate::replicas::holdings::Steps;
 use pessimist_node::{EventId, FactKind, NodeId, SharedSort, SimSpan, SimTime, SortedSet};
 use pessimist_trace::long_span;
+
+/// The reason why no run can miss a condition of `Eventually`.
+const TRUE_FROM_START: &str =
+    "it is true from the start, so it checks nothing. For the end of the run, add `after: End`";
 
 impl Judge {
     pub(crate) fn find_state(
@@ -17,7 +21,7 @@ impl Judge {
         end: SimTime,
     ) -> Finding {
         if let State::Meets(condition) = that
-            && let Some(finding) = self.unjudged_formula(condition)
+            && let Some(finding) = self.unjudged_condition(condition)
         {
             return finding;
         }
@@ -88,10 +92,8 @@ impl Judge {
         }
         match slowest {
             None => Finding::never(&after.map(Since::to_string).unwrap_or_default()),
-            Some((_, event))
-                if after.is_none() && matches!(that, State::Meets(it) if self.is_true_from_start(it)) =>
-            {
-                Finding::held(format!("{claim}, but note: {TRUE_FROM_START}"), Some(event))
+            Some(_) if after.is_none() && matches!(that, State::Meets(it) if self.is_true_from_start(it)) => {
+                Finding { is_reached: true, ..Finding::nothing(&format!("{claim}: "), TRUE_FROM_START) }
             }
             Some((took, event)) => Finding::held(format!("{claim}: {}{caveat}", brief(took)), Some(event)),
         }

@@ -20,7 +20,7 @@ use crate::judge::strong_convergence::Copies;
 use crate::property::{Check, Property};
 use crate::transactions::Isolation;
 use operations::{Effects, Linear, Transactions};
-use pessimist_condition::{Apart, Condition, Followed};
+use pessimist_condition::{Condition, Known};
 use pessimist_node::{
     Cluster, Fact, FactKind, NodeId, Observation, OperationId, Outcome, SimTime, SortedMap, Watcher, group_indexes,
 };
@@ -86,9 +86,6 @@ impl Goal {
     }
 }
 
-/// The mark of a [`Goal::Meets`], and its condition.
-pub type GoalCondition = (u32, Arc<Condition>);
-
 /// The properties and goals that a search looks for. Each has one mark, a bit: first the properties, then the goals of every
 /// run, then the goals of some run.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
@@ -133,12 +130,6 @@ impl Wanted {
     }
 }
 
-/// Returns the mark which records that one of `count` conditions was known and had an instance. `None` if there are too many marks.
-pub fn judged_condition(wanted: &Wanted, count: usize, index: usize) -> Option<u32> {
-    let mark = (u64::BITS as usize).checked_sub(count + index + 1)?;
-    (mark >= wanted.len() + wanted.always.len()).then_some(mark as u32)
-}
-
 /// Watches a search for the wanted properties and goals.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Watch {
@@ -148,9 +139,6 @@ pub struct Watch {
     monitors: Vec<Monitor>,
     /// The marks of the goals of every run that have been reached.
     achieved: u64,
-    /// The marks of the followed conditions that are goals. These conditions come after those that must never be false.
-    #[serde(skip)]
-    goal_marks: Apart<Arc<[u32]>>,
 }
 
 /// The monitor of one property, with the part of the past that matters to it. Groups of nodes are judged separately.
@@ -169,8 +157,8 @@ enum Monitor {
     Isolation(Isolation, Box<Transactions>),
     StrongConvergence(Copies<()>),
     Intent(Box<Texts>),
-    /// The conditions that must never be false, and those that are goals. It comes after the monitors of properties, if there are conditions.
-    Conditions(Box<Followed>),
+    /// The facts that conditions need. It comes after the monitors of properties, if there are conditions.
+    Conditions(Box<Known>),
 }
 
 /// The index of each node's group. The same in every state.
@@ -199,25 +187,20 @@ impl Watch {
             },
         };
         let monitors = wanted.always.iter().map(monitor).collect();
-        Watch { monitors, wanted: Arc::new(wanted), achieved: 0, goal_marks: Apart::default() }
+        Watch { monitors, wanted: Arc::new(wanted), achieved: 0 }
     }
 
-    /// Also checks that the invariants are never false, and sets the mark of each goal whose condition is true. The marks of the
-    /// invariants are the last ones: 63, 62 and so on.
-    pub fn with_conditions(
-        mut self,
-        cluster: &Cluster,
-        invariants: &[Arc<Condition>],
-        goals: &[GoalCondition],
-    ) -> Watch {
-        let goal_conditions = goals.iter().map(|(_, condition)| condition);
-        let conditions: Vec<_> = invariants.iter().chain(goal_conditions).cloned().collect();
+    /// Also keeps the part of the past that these conditions need. The caller judges them, because they can be about states too.
+    pub fn with_conditions(mut self, cluster: &Cluster, conditions: &[Arc<Condition>]) -> Watch {
         if !conditions.is_empty() {
-            self.monitors.push(Monitor::Conditions(Box::new(Followed::new(cluster, &conditions))));
+            self.monitors.push(Monitor::Conditions(Box::new(Known::new(cluster, conditions))));
         }
-
-        self.goal_marks = Apart(goals.iter().map(|(mark, _)| *mark).collect());
         self
+    }
+
+    /// Returns the part of the past that conditions need; `None` if there are no conditions.
+    pub fn known(&self) -> Option<&Known> {
+        if let Monitor::Conditions(known) = self.monitors.last()? { Some(known) } else { None }
     }
 }
 
@@ -241,19 +224,7 @@ impl Watcher for Watch {
 
     fn settle(&mut self, node: NodeId) -> u64 {
         let monitors = self.monitors.iter().enumerate();
-        let marks =
-            monitors.fold(0, |marks, (index, monitor)| marks | u64::from(monitor.is_broken_after(node)) << index);
-        let Some(Monitor::Conditions(followed)) = self.monitors.last() else { return marks };
-        let conditions = followed.conditions();
-        let invariants = conditions.len() - self.goal_marks.len();
-        // Formulas get their marks from the states of nodes.
-        let indexes = (0..conditions.len()).filter(|index| conditions[*index].formula().is_none());
-        let mark = |index: usize| match followed.holds(index, &mut ())? {
-            holds if index >= invariants => holds.then(|| self.goal_marks[index - invariants]),
-            true => judged_condition(&self.wanted, invariants, index),
-            false => Some(u64::BITS - 1 - index as u32),
-        };
-        indexes.filter_map(mark).fold(marks, |marks, mark| marks | 1 << mark)
+        monitors.fold(0, |marks, (index, monitor)| marks | u64::from(monitor.is_broken_after(node)) << index)
     }
 
     fn achieved(&self) -> u64 {
@@ -261,8 +232,7 @@ impl Watcher for Watch {
     }
 
     fn counts_note(&self, note: &str) -> bool {
-        let Some(Monitor::Conditions(followed)) = self.monitors.last() else { return false };
-        followed.conditions().iter().any(|condition| condition.counts_note(note))
+        self.known().is_some_and(|known| known.counts_note(note))
     }
 }
 
@@ -284,12 +254,10 @@ impl Monitor {
             (Monitor::Linearizable(linear), _) => return linear.breaks(node, seen),
             (Monitor::EffectOnce(effects), _) => return effects.breaks(node, seen),
             (Monitor::Isolation(level, transactions), _) => return transactions.breaks(*level, node, seen),
-            (Monitor::Conditions(followed), Observation::Boot) => followed.known.boot(node),
-            (Monitor::Conditions(followed), Observation::Crash) => followed.known.crash(node),
-            (Monitor::Conditions(followed), Observation::Operation(operation)) => followed.known.operation(operation),
-            (Monitor::Conditions(followed), Observation::Fact(fact)) => {
-                followed.known.fact(SimTime::ZERO, node, fact)
-            }
+            (Monitor::Conditions(known), Observation::Boot) => known.boot(node),
+            (Monitor::Conditions(known), Observation::Crash) => known.crash(node),
+            (Monitor::Conditions(known), Observation::Operation(operation)) => known.operation(operation),
+            (Monitor::Conditions(known), Observation::Fact(fact)) => known.fact(SimTime::ZERO, node, fact),
             (monitor, Observation::Fact(fact)) => return monitor.is_broken_by(node, fact),
             (monitor, Observation::Boot | Observation::Crash) => monitor.forget(node),
             (_, Observation::Operation(_)) => {}

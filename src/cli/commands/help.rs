@@ -27,8 +27,7 @@ pub fn man(command: Option<&str>) -> Result<Exit, CliError> {
 }
 
 /// The topics of `help` besides the commands, the protocols and the pages in [`TOPICS`].
-const LISTS: [&str; 8] =
-    ["words", "operations", "conditions", "invariants", "properties", "measures", "facts", "protocols"];
+const LISTS: [&str; 7] = ["words", "operations", "conditions", "properties", "measures", "facts", "protocols"];
 
 const WITHIN_MS: &str = r#"
 ClockError also judges the operation Do("within ms", N) at a node that declares
@@ -121,8 +120,7 @@ fn page(invocation: &Invocation, topic: &str) -> Option<String> {
     match topic {
         "words" => Some(pessimist_scenario::WORDS_HELP.to_owned()),
         "operations" => Some(pessimist_scenario::help::OPERATIONS.to_owned()),
-        "conditions" => Some(pessimist_condition::HELP.to_owned()),
-        "invariants" => Some(pessimist_condition::INVARIANTS.to_owned()),
+        "conditions" | "invariants" => Some(pessimist_condition::HELP.to_owned()),
         "properties" => Some(
             explained("PROPERTIES, for Holds(..) and Violated(..)", Property::ALL, Property::promise)
                 + &explained_choices(None)

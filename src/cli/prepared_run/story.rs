@@ -57,7 +57,7 @@ impl PreparedRun {
     fn scorecard(&self, opened: &RecordedRun) -> Scorecard {
         let (scenario, record) = (&self.scenario, self.record_with_verdicts(opened));
         if record.is_none() && self.log().is_none() {
-            return outcome_of(scenario, opened).scorecard(scenario);
+            return outcome_of(scenario, opened).scorecard(scenario, opened);
         }
 
         // A trace keeps the verdicts with which it was recorded, also if this release cannot read its expectations.
@@ -67,7 +67,7 @@ impl PreparedRun {
 
         // A trace without expectations has stored no verdict. A log is checked only for the properties that the user names.
         if record.is_some() && scenario.expect.is_empty() {
-            return outcome_of(scenario, opened).scorecard(scenario);
+            return outcome_of(scenario, opened).scorecard(scenario, opened);
         }
 
         let mut card = Scorecard::default();

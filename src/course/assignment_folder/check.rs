@@ -194,7 +194,8 @@ impl Checker<'_> {
                 let conditions: Vec<&Expectation> = scenario.expect.iter().filter(is_condition).collect();
                 let judged = (!conditions.is_empty()).then(|| runner.judge(scenario.plan.seed).ok()).flatten();
                 notes.extend(conditions.iter().filter_map(|expected| {
-                    let why = doubts(&judged.as_ref()?.judge, &expected.claim).into_iter().next()?;
+                    let run = judged.as_ref()?;
+                    let why = doubts(&run.judge, &expected.claim, run.end).into_iter().next()?;
                     Some(format!("in {file}, {} may test nothing: {why}", expected.text))
                 }));
             } else if file.contains(char::is_whitespace) {

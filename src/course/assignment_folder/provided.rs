@@ -17,8 +17,8 @@ use std::sync::LazyLock;
 static NAME: LazyLock<Regex> =
     LazyLock::new(|| Regex::new(r"\.([A-Za-z_]\w*)|\b([A-Z]\w*) \w+ *[:,]").expect("the pattern is valid"));
 
-/// The attributes that the simulator knows of every node or message.
-const BUILT_IN: [&str; 5] = ["highest_term", "down", "paused", "from", "to"];
+/// The attributes that the simulator knows of every message.
+const BUILT_IN: [&str; 2] = ["from", "to"];
 
 impl AssignmentFolder {
     /// Returns the rules for submissions in a language.
@@ -125,9 +125,9 @@ fn names_in(scenario: &Scenario) -> BTreeSet<String> {
     let mut names: BTreeSet<String> = named_kinds(scenario).map(str::to_owned).collect();
     let conditions = scenario.conditions();
     let all = conditions.iter().map(|condition| &**condition).chain(searched_conditions(scenario));
-    // Only formulas see attributes and messages.
-    for formula in all.filter_map(pessimist_condition::Condition::formula) {
-        names.extend(NAME.captures_iter(formula.text()).map(|found| found.extract::<1>().1[0].to_owned()));
+    for condition in all.filter(|condition| condition.reads_states()) {
+        let found = NAME.captures_iter(condition.text()).map(|found| found.extract::<1>().1[0]);
+        names.extend(found.filter(|name| !condition.is_fact(name)).map(str::to_owned));
     }
     names
 }

@@ -63,7 +63,7 @@ impl Control<'_, '_> {
         patience: u64,
         first: TestResult,
     ) -> Result<TestResult, Withheld> {
-        if first.has_verdict() || first.kind == FailureKind::NoVerdict && !self.has_own_tests {
+        if first.has_verdict() || first.kind.shows_nothing() && !self.has_own_tests {
             return Ok(first);
         }
 
@@ -78,8 +78,7 @@ impl Control<'_, '_> {
         }
 
         // A run that has ended with nothing to judge would only end so again.
-        let second =
-            if first.kind == FailureKind::NoVerdict { first } else { self.grader.take(submission, test, patience) };
+        let second = if first.kind.shows_nothing() { first } else { self.grader.take(submission, test, patience) };
         if second.kind == FailureKind::ScriptError {
             return Err(Withheld(second.outcome.describe().1));
         }
@@ -97,7 +96,7 @@ impl Control<'_, '_> {
         }
 
         // Students read this reason. Further lines could quote the solution or a hidden scenario.
-        let lines = if result.kind == FailureKind::NoVerdict { 2 } else { 1 };
+        let lines = if result.kind.shows_nothing() { 2 } else { 1 };
         let (_, found) = result.outcome.describe();
         let summary: Vec<&str> = found.lines().take(lines).map(str::trim).collect();
         let scenario = self.grader.assignment.exam[test].scenario;

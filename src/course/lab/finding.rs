@@ -33,6 +33,8 @@ pub(crate) enum FailureKind {
     Ordinary,
     /// The scenario cannot be run, or has tested nothing. The mistake can be in the protocol or in the scenario.
     NoVerdict,
+    /// No run has reached a fault or a guard that the test demands. That is a failure of the protocol, unless the solution has it too.
+    MissedPlot,
     /// The student's program has ended with an error.
     ProgramError,
     /// A step has failed during a search, or has given two results.
@@ -41,6 +43,13 @@ pub(crate) enum FailureKind {
     Unrepeatable,
     /// A teacher's script has a mistake. That says nothing about a submission.
     ScriptError,
+}
+
+impl FailureKind {
+    /// Returns whether the runs have ended without showing anything about the protocol's properties.
+    pub fn shows_nothing(self) -> bool {
+        matches!(self, FailureKind::NoVerdict | FailureKind::MissedPlot)
+    }
 }
 
 impl Finding {

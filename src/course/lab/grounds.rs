@@ -23,6 +23,25 @@ impl Lab {
         Ok(Passed::NotJudged(Box::new(finding)))
     }
 
+    /// Returns the finding for a test in which a condition has lacked the same evidence in all runs, if there is such a condition.
+    pub(super) fn without_evidence(&self, scenario: &Scenario, grounds: &Grounds) -> Option<Box<Finding>> {
+        let (index, lack) = (0..scenario.expect.len()).find_map(|index| Some((index, grounds.lack(index)?)))?;
+        let mut finding = Finding {
+            headline: "not judged: no run of this test gives a condition anything to judge".to_owned(),
+            details: vec![
+                format!("expected  {}", scenario.expect[index].text),
+                format!("seen      in all runs, {lack}"),
+            ],
+            ..Finding::default()
+        };
+
+        if self.is_known(&scenario.name) {
+            finding.run = scenario.name.clone();
+            finding.next.push(self.command("view", &scenario.name, ""));
+        }
+        Some(finding.with_kind(FailureKind::NoVerdict))
+    }
+
     /// Returns the finding for a test whose runs have all missed the same guard or fault. `run` is one of them.
     pub(super) fn missed_plot(&self, scenario: &Scenario, run: &CheckedRun, grounds: &Grounds) -> Box<Finding> {
         match (grounds.missing_fault(), grounds.unmet_guard()) {
@@ -49,7 +68,7 @@ impl Lab {
             finding.run = scenario.name.clone();
             finding.next.push(self.command("view", &scenario.name, ""));
         }
-        finding.with_kind(FailureKind::NoVerdict)
+        finding.with_kind(FailureKind::MissedPlot)
     }
 
     /// Returns the finding for a test in whose runs the fault at this position never happened. `judge` is that of one of them.
@@ -65,7 +84,7 @@ impl Lab {
             finding.run = scenario.name.clone();
             finding.next.push(self.command("view", &scenario.name, ""));
         }
-        finding.with_kind(FailureKind::NoVerdict)
+        finding.with_kind(FailureKind::MissedPlot)
     }
 
     /// Returns the finding for a leader without a majority. `called` has the options with which commands select the run.

@@ -41,12 +41,13 @@ impl Lab {
         let missing = missing.map(|(index, skip)| describe_skip(&scenario, *index, *skip));
         let unjudged = hunted.unjudged.first().map(|index| hunted.describe_unjudged(&scenario, *index));
 
+        let kind = if unjudged.is_some() { FailureKind::NoVerdict } else { FailureKind::MissedPlot };
         match (hunted.find, unjudged.or(missing)) {
             (Some(find), _) => {
                 self.explain_find(file, &find)?;
                 Err(failure(find.counterexample.what))
             }
-            (None, Some(lack)) if self.most_seeds == u64::MAX => Err(failure(lack).with_kind(FailureKind::NoVerdict)),
+            (None, Some(lack)) if self.most_seeds == u64::MAX => Err(failure(lack).with_kind(kind)),
             (None, _) => Ok(hunted.doubts),
         }
     }

@@ -359,6 +359,9 @@ impl Lab {
         if first.is_none() && seeds.end < more.end {
             return self.each_seed(file, more);
         }
+        if let (None, Some(finding)) = (first, self.without_evidence(&scenario, &grounds)) {
+            return Err(finding);
+        }
         if first.is_none() && grounds.unjudged().is_empty() {
             let run = runner.judge(start).map_err(|failure| cannot_be_run(file, &failure.to_string()))?;
             return Err(self.missed_plot(&scenario, &run, &grounds));

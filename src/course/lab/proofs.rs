@@ -3,7 +3,7 @@
 use super::{Finding, Lab, cannot_be_run};
 use crate::assignments::Assignment;
 use crate::programs::files::read_text;
-use pessimist_condition::{Formula, Problem};
+use pessimist_condition::{Condition, Problem};
 use pessimist_explore::proof::{Failure, Prover, Refusal, Verdict};
 use pessimist_scenario::{Scenario, conditions_in, invariant};
 
@@ -24,7 +24,7 @@ pub fn first_conditions(assignment: &Assignment) -> Option<String> {
 }
 
 /// A condition, and its line in the student's file; the scenario's promise has none.
-type Condition = (Option<usize>, Formula);
+type PlacedCondition = (Option<usize>, Condition);
 
 impl Lab {
     /// Checks that the conditions in `src/invariant.txt` say more than a scenario's promise, and hold in every state that can happen.
@@ -56,7 +56,7 @@ impl Lab {
                 vec![format!("Add one to {}.", self.conditions_file())],
             );
         }
-        let formulas: Vec<Formula> = conditions.iter().map(|(_, formula)| formula.clone()).collect();
+        let formulas: Vec<Condition> = conditions.iter().map(|(_, formula)| formula.clone()).collect();
         let judged = self.within(file, || {
             let mut prover = Prover::new(&scenario, runner.as_ref(), MOST_STATES)?;
             Ok((prover.prove(&formulas)?, prover.effort().is_complete))
@@ -95,14 +95,14 @@ impl Lab {
     }
 
     /// Returns the scenario's promise, and then the student's other conditions.
-    fn conditions(&self, scenario: &Scenario) -> Result<Vec<Condition>, Box<Finding>> {
+    fn conditions(&self, scenario: &Scenario) -> Result<Vec<PlacedCondition>, Box<Finding>> {
         let text = read_text(&self.folder.join(self.conditions_file()));
         let text = text.map_err(|error| cannot_be_run(self.conditions_file(), &error.to_string()))?;
         let promises = invariant(scenario);
-        let mut conditions: Vec<Condition> = promises.iter().map(|promise| (None, promise.clone())).collect();
+        let mut conditions: Vec<PlacedCondition> = promises.iter().map(|promise| (None, promise.clone())).collect();
         for (line, text) in conditions_in(&text) {
             if promises.iter().all(|promise| promise.text() != text) {
-                let formula = Formula::parse(&text, &scenario.plan.cluster);
+                let formula = Condition::parse_for_proof(&text, &scenario.plan.cluster);
                 conditions.push((Some(line), formula.map_err(|problem| self.mistake(Some(line), &text, &problem))?));
             }
         }
@@ -138,7 +138,7 @@ impl Lab {
     }
 
     /// Returns the lines that name the broken condition.
-    fn broken(&self, conditions: &[Condition], failure: &Failure) -> Vec<String> {
+    fn broken(&self, conditions: &[PlacedCondition], failure: &Failure) -> Vec<String> {
         match failure {
             Failure::Panic(text) => vec![format!("a handler panics: {text}")],
             Failure::Condition(index, values) => {

@@ -61,7 +61,7 @@ impl Lab {
 
         let deciding = deciding_event(&run.judge, claim, end).unwrap_or(last);
         let session = run.session.as_mut();
-        let mut fields = match Condition::parse_as_function(text) {
+        let mut fields = match Condition::function(text) {
             Some(_) => fields_of_function(session, claim, last),
             None => fields_of_text(text, session.trace().cluster()),
         };
@@ -79,8 +79,7 @@ impl Lab {
 }
 
 fn fields_of_text(text: &str, cluster: &Cluster) -> Vec<(NodeId, String)> {
-    let parsed = Condition::parse_as_formula(text, cluster).or_else(|_| condition(text, cluster));
-    parsed.map(|condition| condition.named_fields(cluster)).unwrap_or_default()
+    condition(text, cluster).map(|condition| condition.named_fields()).unwrap_or_default()
 }
 
 /// Returns the fields of each node that the code of a condition names.

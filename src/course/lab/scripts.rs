@@ -62,6 +62,9 @@ impl Lab {
             return self.script(name, How::Sweep(SEEDS_FOR_A_PLOT), first);
         }
 
+        if let Some(finding) = self.without_evidence(base, &grounds) {
+            return Err(finding);
+        }
         let driven = self.drive(&script, first);
         match (&driven.judged, grounds.unmet_guard()) {
             (Some(Ok(run)), Some(index)) => Err(self.unmet_guard(base, run, index)),

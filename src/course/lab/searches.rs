@@ -130,6 +130,7 @@ fn walk_on(space: &mut dyn Space, exploration: &Exploration, mut report: Report)
         done = Walks { count: done.count + walks, steps };
         report.met |= walked.met;
         report.found = walked.found;
+        report.unjudged_invariants = walked.unjudged_invariants;
         // Walks that never reach a goal and never end say nothing about the goals of every run.
         if report.found.is_some() || report.met & marks.eventually == marks.eventually {
             report.ended = walked.ended;

@@ -84,7 +84,8 @@ impl Tester<'_> {
             How::Explore => None,
             How::Sweep(seeds) if seeds > 2 * FIRST_SEEDS && !test.has_conditions => {
                 let tested = self.take_in(&self.lab(program, is_explained).with_most_seeds(FIRST_SEEDS), test);
-                tested.finding().is_some().then_some(tested)
+                // Even if the scenario checks nothing, a later seed can make the program fail.
+                matches!(tested, Tested::Failed(_)).then_some(tested)
             }
             How::Sweep(_) | How::Run => Some(self.take(program, test, is_explained)),
         }

@@ -1,8 +1,9 @@
 //! Checks that runs without a failure have tested something. A test fails if they have not, and other commands print a note.
 
-use super::Purpose;
+use super::{Needs, Purpose};
 use pessimist_check::{
-    Claim, Judge, Measure, Property, Ruling, Skip, UnelectedLeader, doubts, skipped_faults, unelected_leader,
+    Claim, Judge, Measure, Miss, Property, Ruling, Skip, UnelectedLeader, doubts, miss, skipped_faults,
+    unelected_leader,
 };
 use pessimist_scenario::{CheckedRun, Expectation, Scenario, describe_skip, guards, is_plot, is_regression_test};
 use pessimist_trace::count_of;
@@ -11,8 +12,11 @@ use pessimist_trace::count_of;
 #[derive(Debug)]
 pub struct Grounds {
     purpose: Purpose,
-    /// The indexes of the expectations that no run has judged.
+    /// The text of each expectation.
+    claims: Vec<String>,
+    /// The indexes of the expectations that no run has judged, apart from what their conditions need.
     unjudged: Vec<usize>,
+    needs: Needs,
     /// The indexes of the guards that no run has met.
     unmet: Vec<usize>,
     /// The indexes of the faults that were missing in every run; `None` before the first. A regression test needs none of its faults.
@@ -25,6 +29,8 @@ impl Grounds {
     pub fn new(scenario: &Scenario, purpose: Purpose) -> Self {
         Grounds {
             purpose,
+            claims: scenario.expect.iter().map(|expectation| expectation.text.clone()).collect(),
+            needs: Needs::default(),
             unjudged: (0..scenario.expect.len())
                 .filter(|index| !is_plot(scenario, &scenario.expect[*index].claim))
                 .collect(),
@@ -35,15 +41,21 @@ impl Grounds {
     }
 
     pub fn add(&mut self, scenario: &Scenario, run: &CheckedRun) {
-        let ruling = |index: usize| self.purpose.ruling(&scenario.expect[index].claim, &run.judge, run.end);
-        self.unjudged.retain(|index| ruling(*index) == Ruling::NothingToJudge);
+        let purpose = self.purpose;
+        self.unjudged.retain(|index| {
+            let claim = &scenario.expect[*index].claim;
+            let lacks_evidence =
+                || purpose.checks(claim) && miss(&run.judge, claim, run.end) == Some(Miss::NoEvidence);
+            purpose.ruling(claim, &run.judge, run.end) == Ruling::NothingToJudge && !lacks_evidence()
+        });
+        self.needs.join(Needs::from_run(scenario, run, |claim| purpose.checks(claim)));
         self.unmet.retain(|index| !run.judge.verdict(&scenario.expect[*index].claim, run.end).holds);
 
         let missing: Vec<usize> = missing_faults(&run.judge).map(|(index, _)| index).collect();
         self.missing.get_or_insert_with(|| missing.clone()).retain(|index| missing.contains(index));
 
         if self.doubts.as_ref().is_none_or(|doubts| !doubts.is_empty()) {
-            let doubts = doubt_notes(scenario, &run.judge);
+            let doubts = doubt_notes(scenario, run);
             self.doubts.get_or_insert_with(|| doubts.clone()).retain(|doubt| doubts.contains(doubt));
         }
     }
@@ -53,14 +65,20 @@ impl Grounds {
         self.doubts.as_deref().unwrap_or_default()
     }
 
-    /// Returns the indexes of the expectations that no run has judged.
-    pub fn unjudged(&self) -> &[usize] {
-        &self.unjudged
+    /// Returns the indexes of the expectations that the runs together have not judged.
+    pub fn unjudged(&self) -> Vec<usize> {
+        let is_unjudged = |index: &usize| self.unjudged.contains(index) || self.lack(*index).is_some();
+        (0..self.claims.len()).filter(is_unjudged).collect()
+    }
+
+    /// Returns the evidence that the condition of an expectation needs, and that no run has given.
+    pub fn lack(&self, index: usize) -> Option<&str> {
+        self.needs.unmet().find(|(claim, _)| *claim == self.claims[index]).map(|(_, lack)| lack)
     }
 
     /// Returns whether the runs have tested all that the scenario plans.
     pub fn is_complete(&self) -> bool {
-        self.unjudged.is_empty() && self.unmet.is_empty() && self.missing_fault().is_none()
+        self.unjudged().is_empty() && self.unmet.is_empty() && self.missing_fault().is_none()
     }
 
     /// Returns the index of the first guard that no run has met.
@@ -90,10 +108,12 @@ pub(crate) fn unmet_guards(scenario: &Scenario, run: &CheckedRun) -> Vec<String>
 }
 
 /// Describes the conditions that may have tested nothing in a run, such as one that counts a misspelt text.
-pub(crate) fn doubt_notes(scenario: &Scenario, judge: &Judge) -> Vec<String> {
+pub(crate) fn doubt_notes(scenario: &Scenario, run: &CheckedRun) -> Vec<String> {
     let mut notes = Vec::new();
     for Expectation { claim, text, .. } in scenario.expect.iter().filter(|it| !is_plot(scenario, &it.claim)) {
-        notes.extend(doubts(judge, claim).iter().map(|doubt| format!("{text} may test nothing: {doubt}")));
+        notes.extend(
+            doubts(&run.judge, claim, run.end).iter().map(|doubt| format!("{text} may test nothing: {doubt}")),
+        );
     }
     notes
 }

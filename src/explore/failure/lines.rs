@@ -9,6 +9,7 @@ use pessimist_scenario::{CheckedRun, Expectation, Scenario, is_plot};
 /// The beginnings of the lines of runs that have no verdict.
 pub(crate) const STOPPED: &str = "STOPPED ";
 pub(crate) const TOO_SHORT: &str = "TOO SHORT";
+pub(crate) const UNDECIDED: &str = "NOT JUDGED";
 pub(crate) const STARVING: &str = "STARVING?";
 
 impl RunOutcome {
@@ -74,7 +75,7 @@ impl RunFailure {
             RunFailure::Missed(index) => {
                 let Expectation { text, claim, .. } = &scenario.expect[*index];
                 let (ruling, verdict) = run.judge.ruling(claim, run.end);
-                let word = if ruling == Ruling::Broken { "BROKEN" } else { "NOT JUDGED" };
+                let word = if ruling == Ruling::Broken { "BROKEN" } else { UNDECIDED };
                 format!("{word} {text}: {}", verdict.text)
             }
             RunFailure::Unjudged(_) => {

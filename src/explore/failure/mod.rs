@@ -7,6 +7,7 @@ mod cut_off;
 mod grounds;
 mod lines;
 mod livelock;
+mod needs;
 mod outcome;
 mod scorecard;
 mod too_short;
@@ -16,10 +17,11 @@ pub use checked::{broken_guarantees, has_checked_nothing, has_nothing_to_check, 
 pub use cut_off::{CutOff, cut_off};
 pub use grounds::{Grounds, leader_note, missed_plot, test_notes, waiting_faults};
 pub(crate) use grounds::{doubt_notes, unmet_guards};
-pub(crate) use lines::{STARVING, STOPPED, TOO_SHORT};
+pub(crate) use lines::{STARVING, STOPPED, TOO_SHORT, UNDECIDED};
 pub use lines::{Unjudged, unjudged};
 pub use livelock::Vigilance;
 pub(crate) use livelock::{is_lasting_goal, losses_after};
+pub use needs::Needs;
 pub use outcome::{NoVerdict, RunOutcome, outcome_of, shown_claims};
 pub use scorecard::{Conclusion, Scorecard};
 pub use too_short::{NamedClaim, Repeatable, needed_end};
@@ -112,7 +114,7 @@ impl Purpose {
             }
         }
 
-        let mut unjudged = None;
+        let (mut undecided, mut unjudged) = (None, None);
         for (index, expectation) in scenario.expect.iter().enumerate() {
             if is_plot(scenario, &expectation.claim) {
                 continue;
@@ -121,8 +123,12 @@ impl Purpose {
                 Ruling::Held => {}
                 Ruling::NothingToJudge => unjudged = unjudged.or(Some(index)),
                 _ if is_excused(&expectation.claim) => {}
-                _ => return Some(RunFailure::Missed(index)),
+                Ruling::Undecided => undecided = undecided.or(Some(index)),
+                Ruling::Broken => return Some(RunFailure::Missed(index)),
             }
+        }
+        if let Some(index) = undecided {
+            return Some(RunFailure::Missed(index));
         }
 
         match (self, unjudged) {

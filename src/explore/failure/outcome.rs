@@ -34,8 +34,13 @@ pub enum NoVerdict {
 
 impl RunOutcome {
     /// Returns the scorecard of a command that judges only this run.
-    pub fn scorecard(&self, scenario: &Scenario) -> Scorecard {
+    pub fn scorecard<'a>(&self, scenario: &Scenario, run: impl Into<EndedRun<'a>>) -> Scorecard {
         match self {
+            // The claim is false, or else the judge cannot decide it, as for a condition with a mistake.
+            RunOutcome::Broken(RunFailure::Missed(index)) => {
+                let (Expectation { text, claim, .. }, run) = (&scenario.expect[*index], run.into());
+                Scorecard::from_ruling(text, run.judge.ruling(claim, run.end).0)
+            }
             RunOutcome::Held => Scorecard::from_ruling("the run", Ruling::Held),
             RunOutcome::Broken(_) => Scorecard::from_ruling("the run", Ruling::Broken),
             RunOutcome::NotJudged(NoVerdict::NothingChecked) => Scorecard::default(),

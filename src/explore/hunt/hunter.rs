@@ -108,6 +108,7 @@ pub fn hunt_with_tuning(
         hunted.still_waiting = still_waiting.lock().expect("no judge panics").iter().copied().collect();
         hunted.doubts = grounds.doubts().to_vec();
 
+        hunted.lacks = checked.iter().filter_map(|index| Some((*index, grounds.lack(*index)?.to_owned()))).collect();
         let is_unjudged = |index: &usize| grounds.unjudged().contains(index) || hunted.still_waiting.contains(index);
         hunted.unjudged = checked.iter().copied().filter(is_unjudged).collect();
         hunted.judged = checked.into_iter().filter(|index| !hunted.unjudged.contains(index)).collect();

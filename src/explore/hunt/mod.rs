@@ -87,6 +87,8 @@ pub struct Hunted {
     /// The indexes of the expectations that the hunt does not check, and of the others that no run has judged.
     pub unchecked: Vec<usize>,
     pub unjudged: Vec<usize>,
+    /// The evidence that the conditions of some of these have lacked in all runs.
+    pub lacks: Vec<(usize, String)>,
     /// The part of `unjudged` that some run has missed while a timer, a message or the end of a fault was still due.
     pub still_waiting: Vec<usize>,
     /// The sentences about conditions that may have tested nothing.
@@ -106,6 +108,9 @@ impl Hunted {
     /// Says why the hunt has no verdict on the expectation with this index, which is one of `unjudged`.
     pub fn describe_unjudged(&self, scenario: &Scenario, index: usize) -> String {
         let claim = &scenario.expect[index].text;
+        if let Some((_, lack)) = self.lacks.iter().find(|(other, _)| *other == index) {
+            return format!("no run gave {claim} anything to judge: {lack}");
+        }
         if !self.still_waiting.contains(&index) {
             return format!("no run gave {claim} anything to judge");
         }

@@ -2,7 +2,7 @@
 
 use super::circuit::Circuit;
 use super::parts::{Parts, Pools, State};
-use pessimist_condition::{Formula, Possible, Truth, World};
+use pessimist_condition::{Condition, Possible, Truth, World};
 use pessimist_node::{SharedSort, SortedMap};
 
 /// A state whose parts are wires.
@@ -34,7 +34,7 @@ impl Wires {
         self.states.iter().map(|(state, has)| (*state, *has)).filter(move |(state, _)| parts.node_of(*state) == node)
     }
 
-    pub fn world<'a>(&self, parts: &'a Parts) -> World<'a> {
+    pub fn world(&self, parts: &Parts) -> World {
         let cases =
             |node| self.of_node(parts, node).map(|(state, has)| (has, parts.state(state).record.clone())).collect();
         let mut messages = Vec::new();
@@ -49,10 +49,10 @@ impl Wires {
         World::new(&parts.cluster, (0..parts.cluster.len()).map(cases).collect(), messages)
     }
 
-    /// Returns the truth of each condition in this state.
-    pub fn truths(&self, circuit: &mut Circuit, parts: &Parts, conditions: &[Formula]) -> Vec<Truth> {
+    /// Returns for each condition the truth that this state does not break it. As in a run, an unknown condition is not broken.
+    pub fn truths(&self, circuit: &mut Circuit, parts: &Parts, conditions: &[Condition]) -> Vec<Truth> {
         let mut world = self.world(parts);
-        conditions.iter().map(|condition| condition.truth(&mut world, circuit)).collect()
+        conditions.iter().map(|condition| !condition.answer(&mut world, circuit).is_false).collect()
     }
 
     /// Returns the wires that are true in a state, and negated those of the copies that it lacks.

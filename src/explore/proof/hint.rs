@@ -6,7 +6,7 @@ use super::circuit::Circuit;
 use super::combinations::Wires;
 use super::parts::{Parts, Pools, State, Step};
 use super::picture;
-use pessimist_condition::{Data, Formula, Message};
+use pessimist_condition::{Condition, Data, Message};
 use pessimist_node::{Cluster, SharedSort, SortedSet};
 
 /// Maximum number of facts among which a hint is sought, because the work grows with its third power. Our choice.
@@ -57,13 +57,14 @@ fn with_states(
 ) -> Vec<(Fact, Vec<u64>)> {
     let mut world = picture::world(parts, state);
     let sayable = facts.into_iter().filter_map(|fact| {
-        let formula = Formula::parse(&fact.text, &parts.cluster).ok()?;
-        formula.holds(&mut world).then_some((fact, formula))
+        let condition = Condition::parse_for_proof(&fact.text, &parts.cluster).ok()?;
+        (condition.holds(&mut world) == Some(true)).then_some((fact, condition))
     });
-    let (facts, formulas): (Vec<Fact>, Vec<Formula>) = sayable.unzip();
+    let (facts, conditions): (Vec<Fact>, Vec<Condition>) = sayable.unzip();
     let mut circuit = Circuit::new();
     let wires = Wires::inputs(&mut circuit, parts, pools, 2);
-    let truths = wires.truths(&mut circuit, parts, &formulas);
+    let mut world = wires.world(parts);
+    let truths: Vec<_> = conditions.iter().map(|it| it.answer(&mut world, &mut circuit).is_true).collect();
     let mut all: Vec<_> = facts.into_iter().zip(wires.evaluate(&circuit, reachable, &truths)).collect();
     all.shared_sort_by_key(|(fact, _)| fact.cost);
     let mut known = SortedSet::new();
@@ -114,7 +115,7 @@ fn about_node(parts: &Parts, tried: &Pools, state: u32, cost: usize) -> Vec<Fact
 /// Returns statements that together describe the value at a path.
 fn statements(path: &str, value: &Data, cluster: &Cluster) -> Vec<Fact> {
     let fact = |text: String, cost| Fact { text, cost };
-    let below = |name: &str, value| statements(&format!("{path}.{name}"), value, cluster);
+    let below = |key: &str, value| statements(&format!("{path}[{key}]"), value, cluster);
     let mut facts = Vec::from_iter(literal(value, cluster).map(|literal| fact(format!("{path} = {literal}"), 0)));
     if let Some(elements) = value.elements() {
         // Before `in`, a word needs quotes.
@@ -126,7 +127,8 @@ fn statements(path: &str, value: &Data, cluster: &Cluster) -> Vec<Fact> {
         facts.push(fact(format!("length({path}) = {}", elements.len()), usize::from(!elements.is_empty())));
     }
     match value {
-        Data::Record(_, fields) => facts.extend(fields.iter().flat_map(|(name, value)| below(name, value))),
+        Data::Record(_, fields) => facts
+            .extend(fields.iter().flat_map(|(name, value)| statements(&format!("{path}.{name}"), value, cluster))),
         Data::Map(entries) => {
             let named = entries.iter().filter_map(|(key, value)| Some((literal(key, cluster)?, value)));
             facts.extend(named.flat_map(|(key, value)| below(&key, value)));
@@ -144,6 +146,7 @@ fn statements(path: &str, value: &Data, cluster: &Cluster) -> Vec<Fact> {
 fn literal(value: &Data, cluster: &Cluster) -> Option<String> {
     match value {
         Data::List(_) | Data::Set(_) | Data::Map(_) | Data::Record(..) | Data::LeftOut(_) => None,
+        Data::Time(_) | Data::Stored(_) => None,
         Data::None | Data::Number(_) => Some(value.words(cluster)),
         Data::Node(node) => Some(quoted_if_needed(cluster.name(*node))),
         Data::Word(word) | Data::Unquoted(word) => Some(quoted_if_needed(word)),

@@ -4,7 +4,7 @@ use super::circuit::{Circuit, GaveUp};
 use super::combinations::Wires;
 use super::parts::{Parts, Pools, State};
 use super::{Progress, Work};
-use pessimist_condition::{Formula, Gates, Truth};
+use pessimist_condition::{Condition, Gates, Truth};
 use pessimist_kernel::search::Flaw;
 use pessimist_node::{SharedSort, SortedMap, SortedSet};
 
@@ -50,7 +50,7 @@ fn possible(circuit: &mut Circuit, mut candidates: Vec<(u32, Truth)>) -> Result<
 
 impl Induction {
     /// Creates the circuit. `copies` copies of a message stand for that many or more.
-    pub fn new(parts: &Parts, pools: &Pools, steps: &[usize], conditions: &[Formula], copies: usize) -> Self {
+    pub fn new(parts: &Parts, pools: &Pools, steps: &[usize], conditions: &[Condition], copies: usize) -> Self {
         let mut circuit = Circuit::new();
         let before = Wires::inputs(&mut circuit, parts, pools, copies);
         before.truths(&mut circuit, parts, conditions).into_iter().for_each(|holds| circuit.require(holds));

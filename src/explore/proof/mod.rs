@@ -39,7 +39,7 @@ use circuit::{Circuit, GaveUp};
 use combinations::Wires;
 use induction::{Induction, steps_in};
 use parts::{Parts, Pools, State};
-use pessimist_condition::{Formula, Problem};
+use pessimist_condition::{Condition, Problem};
 use pessimist_kernel::Schedule;
 use pessimist_kernel::search::{Bounds, Flaw, Network};
 use pessimist_node::SortedMap;
@@ -205,13 +205,13 @@ impl Prover {
     }
 
     /// Returns whether the conditions together are an inductive invariant.
-    pub fn prove(&mut self, conditions: &[Formula]) -> Result<Verdict, Refusal> {
+    pub fn prove(&mut self, conditions: &[Condition]) -> Result<Verdict, Refusal> {
         self.prove_with_progress(conditions, &mut |_| ())
     }
 
     pub fn prove_with_progress(
         &mut self,
-        conditions: &[Formula],
+        conditions: &[Condition],
         tell: &mut Progress<'_>,
     ) -> Result<Verdict, Refusal> {
         for (index, condition) in conditions.iter().enumerate().filter(|_| !self.parts.keeps_messages()) {
@@ -261,7 +261,7 @@ impl Prover {
     }
 
     /// Returns the indexes of the conditions that are true in every combination of the last proof, and so exclude nothing.
-    pub fn idle_conditions(&self, conditions: &[Formula]) -> Vec<usize> {
+    pub fn idle_conditions(&self, conditions: &[Condition]) -> Vec<usize> {
         let mut circuit = Circuit::new();
         let wires = Wires::inputs(&mut circuit, &self.parts, &self.pools, self.copies(conditions));
         let truths = wires.truths(&mut circuit, &self.parts, conditions);
@@ -269,8 +269,8 @@ impl Prover {
     }
 
     /// Returns the number of copies of a message that stands for any larger number.
-    fn copies(&self, conditions: &[Formula]) -> usize {
-        let told_apart = conditions.iter().map(Formula::copies_told_apart).max().unwrap_or(0);
+    fn copies(&self, conditions: &[Condition]) -> usize {
+        let told_apart = conditions.iter().map(Condition::copies_told_apart).max().unwrap_or(0);
         if self.parts.keeps_messages() { 1 } else { told_apart + 1 }
     }
 
@@ -279,7 +279,7 @@ impl Prover {
     }
 
     /// Returns the verdict with the states so far; `None` if there is a counterexample, which is only worth showing after the whole search.
-    fn attempt(&mut self, conditions: &[Formula], tell: &mut Progress<'_>) -> Result<Option<Verdict>, Refusal> {
+    fn attempt(&mut self, conditions: &[Condition], tell: &mut Progress<'_>) -> Result<Option<Verdict>, Refusal> {
         self.pools = self.reachable.pools.clone();
         self.tried.clear();
         if let Some(refutation) = self.refutation(conditions, self.copies(conditions)) {
@@ -308,7 +308,7 @@ impl Prover {
     /// Tries every step from the combinations of the pools, and adds the parts to which steps lead until there are no more.
     fn induce_over_whole_states(
         &mut self,
-        conditions: &[Formula],
+        conditions: &[Condition],
         tell: &mut Progress<'_>,
     ) -> Result<Option<Verdict>, Flaw> {
         for _ in 0..MOST_ROUNDS {
@@ -336,7 +336,7 @@ impl Prover {
     /// otherwise have to find out for each of their states.
     fn induce_over_fields(
         &mut self,
-        conditions: &[Formula],
+        conditions: &[Condition],
         tell: &mut Progress<'_>,
     ) -> Result<Option<Verdict>, Flaw> {
         let Some(steps) = self.steps(tell)? else { return Ok(Some(Verdict::Undecided(Limit::Parts))) };
@@ -375,28 +375,38 @@ impl Prover {
         Ok(Some(steps_in(&mut self.parts, &self.pools, tell)?).filter(|steps| steps.len() <= MOST_STEPS))
     }
 
-    fn induction(&self, steps: &[usize], conditions: &[Formula]) -> Induction {
+    fn induction(&self, steps: &[usize], conditions: &[Condition]) -> Induction {
         Induction::new(&self.parts, &self.pools, steps, conditions, self.copies(conditions))
     }
 
     /// Returns the verdict for a circuit in which a step fails; `None` until the search has ended.
-    fn not_inductive(&self, mut induction: Induction, conditions: &[Formula], failure: usize) -> Option<Verdict> {
+    fn not_inductive(&self, mut induction: Induction, conditions: &[Condition], failure: usize) -> Option<Verdict> {
         self.is_searched().then(|| match induction.counterexample(&self.parts, failure, &self.reachable.states) {
             Ok(found) => Verdict::NotInductive(self.counterexample(conditions, failure, found)),
             Err(GaveUp) => Verdict::Undecided(Limit::Solver),
         })
     }
 
-    fn check_conditions(&self, conditions: &[Formula]) -> Result<(), Refusal> {
-        let world = Wires::inputs(&mut Circuit::new(), &self.parts, &self.pools, 1).world(&self.parts);
-        let check = |(index, condition): (usize, &Formula)| {
-            condition.check(&world, &self.kinds).map_err(|problem| Refusal::Condition(index, problem))
-        };
-        conditions.iter().enumerate().try_for_each(check)
+    /// Rejects a condition that does not fit the pools, or that has a comparison without operands in all of their combinations.
+    fn check_conditions(&self, conditions: &[Condition]) -> Result<(), Refusal> {
+        let mut circuit = Circuit::new();
+        let mut world =
+            Wires::inputs(&mut circuit, &self.parts, &self.pools, self.copies(conditions)).world(&self.parts);
+        for (index, condition) in conditions.iter().enumerate() {
+            condition.check(&world, &self.kinds).map_err(|problem| Refusal::Condition(index, problem))?;
+            for (matters, has_operands, problem) in condition.operands_in(&mut world, &mut circuit) {
+                if matches!(circuit.solve(&[has_operands]), Ok(false))
+                    && matches!(circuit.solve(&[matters]), Ok(true))
+                {
+                    return Err(Refusal::Condition(index, problem));
+                }
+            }
+        }
+        Ok(())
     }
 
     /// Returns the shortest run that breaks a condition or panics.
-    fn refutation(&mut self, conditions: &[Formula], copies: usize) -> Option<Refutation> {
+    fn refutation(&mut self, conditions: &[Condition], copies: usize) -> Option<Refutation> {
         let mut circuit = Circuit::new();
         let wires = Wires::inputs(&mut circuit, &self.parts, &self.pools, copies);
         let broken: Vec<_> =
@@ -426,11 +436,11 @@ impl Prover {
         })
     }
 
-    fn counterexample(&self, conditions: &[Formula], failure: usize, found: (State, usize)) -> Counterexample {
+    fn counterexample(&self, conditions: &[Condition], failure: usize, found: (State, usize)) -> Counterexample {
         let (before, step) = (&found.0, &self.parts.steps[found.1]);
         let mut allowed = picture::world(&self.parts, before);
         assert!(
-            conditions.iter().all(|condition| condition.holds(&mut allowed)),
+            conditions.iter().all(|condition| condition.holds(&mut allowed) != Some(false)),
             "the conditions allow the first state"
         );
         let after = self.parts.after(before, step);
@@ -447,9 +457,13 @@ impl Prover {
         }
     }
 
-    fn failure(&self, conditions: &[Formula], index: usize, state: &State) -> Failure {
+    fn failure(&self, conditions: &[Condition], index: usize, state: &State) -> Failure {
         let mut state = picture::world(&self.parts, state);
-        assert!(!conditions[index].holds(&mut state), "the circuit agrees with the evaluation of a single state");
+        assert_eq!(
+            conditions[index].holds(&mut state),
+            Some(false),
+            "the circuit agrees with the evaluation of a single state"
+        );
         Failure::Condition(index, conditions[index].witnesses(&mut state))
     }
 

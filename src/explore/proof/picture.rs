@@ -79,7 +79,7 @@ impl Move {
 }
 
 /// Returns a state as formulas see it.
-pub(super) fn world<'a>(parts: &'a Parts, state: &State) -> World<'a> {
+pub(super) fn world(parts: &Parts, state: &State) -> World {
     let nodes: Vec<Data> = state.nodes.iter().map(|node| parts.state(*node).record.clone()).collect();
     let messages: Vec<Message> = state.messages.iter().map(|message| parts.message(*message).clone()).collect();
     World::from_state(&parts.cluster, &nodes, &messages)

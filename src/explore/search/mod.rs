@@ -165,6 +165,8 @@ pub struct Report {
     pub parts: [u64; 4],
     /// The number of times that handlers read a clock.
     pub looked_at_clocks: u64,
+    /// The indexes of the invariants that had nothing to judge, each with the reason.
+    pub unjudged_invariants: Vec<(usize, String)>,
 }
 
 impl Report {
@@ -183,12 +185,19 @@ impl Report {
             waiting_bytes: 0,
             parts: [0; 4],
             looked_at_clocks: 0,
+            unjudged_invariants: Vec::new(),
         }
     }
 
     /// Returns the report after the search. The visited states take this number of `bytes`.
     fn end(self, space: &dyn Space, bytes: usize) -> Report {
-        Report { bytes: bytes as u64, parts: space.sizes(), looked_at_clocks: space.looked_at_clocks(), ..self }
+        Report {
+            bytes: bytes as u64,
+            parts: space.sizes(),
+            looked_at_clocks: space.looked_at_clocks(),
+            unjudged_invariants: space.unjudged_invariants(),
+            ..self
+        }
     }
 }
 

@@ -266,7 +266,7 @@ impl<'a> Reason<'a> {
             return false;
         }
         let left = groups(tree);
-        if self.sought.claim().and_then(condition_of).and_then(Condition::parse_as_function).is_some() {
+        if self.sought.claim().and_then(condition_of).and_then(Condition::function).is_some() {
             return left == self.groups;
         }
         self.groups.iter().filter(|(name, _)| !is_client(name)).all(|(name, members)| {

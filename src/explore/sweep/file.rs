@@ -5,6 +5,7 @@
 use super::mark::ProgramMark;
 use super::{Asked, Block, Failing, Part};
 use crate::coverage::{Reached, vocabulary};
+use crate::failure::Needs;
 use pessimist_check::Feature;
 use pessimist_node::SortedMap;
 use pessimist_scenario::Scenario;
@@ -167,6 +168,8 @@ enum Line {
         events: u64,
         #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
         planned: BTreeMap<String, u64>,
+        #[serde(default, skip_serializing_if = "Needs::is_empty")]
+        needs: Needs,
         /// The features that only one seed reached, by number, each with the seed.
         #[serde(skip_serializing_if = "Option::is_none")]
         once: Option<Vec<(u64, u64)>>,
@@ -191,6 +194,7 @@ impl Block {
             failing: self.failing.len() as u64,
             events: self.events,
             planned: self.planned.clone(),
+            needs: self.needs.clone(),
             once: self.reached.as_ref().map(|it| it.once().map(|(feature, seed)| (feature.number(), seed)).collect()),
             often: self.reached.as_ref().map(|it| it.often().map(Feature::number).collect()),
         });
@@ -250,7 +254,7 @@ pub fn read(text: &[u8]) -> Result<Option<(Header, Vec<Block>, usize)>, Refused>
         let damaged = || format!("its line {} is damaged", number + 2);
         match serde_json::from_slice(line).map_err(|_| damaged())? {
             Line::Failing { seed, failure } => failing.push(Failing { seed, what: failure }),
-            Line::Block { block: [start, end], failing: count, events, planned, once, often } => {
+            Line::Block { block: [start, end], failing: count, events, planned, needs, once, often } => {
                 let seeds = due.next().filter(|seeds| *seeds == (start..end)).ok_or_else(damaged)?;
                 let failing = std::mem::take(&mut failing);
                 let reached = reached(once, often, &seeds).ok_or_else(damaged)?;
@@ -262,7 +266,7 @@ pub fn read(text: &[u8]) -> Result<Option<(Header, Vec<Block>, usize)>, Refused>
                 if !is_right {
                     return Err(damaged().into());
                 }
-                blocks.push(Block { seeds, events, failing, planned, reached });
+                blocks.push(Block { seeds, events, failing, planned, needs, reached });
                 kept = position;
             }
         }

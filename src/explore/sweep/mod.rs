@@ -21,7 +21,7 @@ pub use file::{Header, Recording, merge, read};
 pub use tally::Tally;
 
 use crate::coverage::Reached;
-use crate::failure::{Repeatable, STARVING, STOPPED, Scorecard, TOO_SHORT, Vigilance};
+use crate::failure::{Needs, Repeatable, STARVING, STOPPED, Scorecard, TOO_SHORT, UNDECIDED, Vigilance};
 use crate::first_failure::judge_in_turns;
 use crate::parallel::in_parallel;
 use crate::{Unjudged, is_endless};
@@ -135,6 +135,7 @@ pub struct Block {
     pub failing: Vec<Failing>,
     /// For each failure that the scenario plans, the number of seeds in which it occurs.
     pub planned: BTreeMap<String, u64>,
+    pub needs: Needs,
     /// The features that they reached, if coverage was requested.
     pub reached: Option<Reached>,
 }
@@ -143,12 +144,14 @@ pub struct Block {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Swept {
     pub blocks: usize,
+    pub first_seed: u64,
     pub seeds: u64,
     pub events: u64,
     /// The seeds that failed, in order.
     pub failing: Vec<Failing>,
     /// For each failure that the scenario plans, the number of seeds in which it occurs.
     pub planned: BTreeMap<String, u64>,
+    pub needs: Needs,
     /// The features that were reached, if coverage was requested.
     pub reached: Option<Reached>,
     /// The number of seeds since the last block that reached something new.
@@ -158,6 +161,9 @@ pub struct Swept {
 impl Swept {
     pub fn add(&mut self, block: Block) {
         let count = block.seeds.end - block.seeds.start;
+        if self.blocks == 0 {
+            self.first_seed = block.seeds.start;
+        }
         self.blocks += 1;
         self.seeds += count;
         self.events += block.events;
@@ -165,6 +171,7 @@ impl Swept {
         for (failure, seeds) in block.planned {
             *self.planned.entry(failure).or_default() += seeds;
         }
+        self.needs.join(block.needs);
         self.quiet += count;
         if let Some(reached) = block.reached
             && self.reached.get_or_insert_default().join(&reached)
@@ -188,9 +195,18 @@ impl Swept {
         let mut gaps: SortedMap<&str, Gap<'_>> = SortedMap::new();
         for failing in &self.failing {
             for Unjudged { claim, why } in failing.unjudged() {
+                if self.needs.is_met_elsewhere(claim, why) {
+                    continue;
+                }
                 let gap = gaps.entry(claim).or_insert(Gap { claim, why, first: failing.seed, seeds: 0 });
                 gap.seeds += 1;
             }
+        }
+
+        // If no seed meets a need, the seeds in which it does not come up have not judged the condition either.
+        for (claim, why) in self.needs.unmet() {
+            let first = gaps.get(claim).map_or(self.first_seed, |gap| gap.first);
+            gaps.insert(claim, Gap { claim, why, first, seeds: self.seeds });
         }
         gaps.into_values().collect()
     }
@@ -199,7 +215,13 @@ impl Swept {
     pub fn scorecard(&self) -> Scorecard {
         let mut card = Scorecard::default();
         if self.seeds > 0 {
-            card.add("the seeds", if self.failed().next().is_some() { Ruling::Broken } else { Ruling::Held });
+            card.add("the seeds", Ruling::Held);
+        }
+        for Failing { seed, what } in self.failed() {
+            card.add(
+                &format!("seed {seed}"),
+                if what.starts_with(UNDECIDED) { Ruling::Undecided } else { Ruling::Broken },
+            );
         }
         for gap in self.gaps().iter().filter(|gap| gap.seeds == self.seeds) {
             card.add(gap.claim, Ruling::NothingToJudge);
@@ -316,6 +338,7 @@ struct Run {
     notes: tally::Notes,
     outcomes: Vec<(String, String)>,
     planned: Vec<(String, bool)>,
+    needs: Needs,
     reached: Option<Reached>,
 }
 
@@ -341,6 +364,7 @@ fn run(repeatable: Repeatable<'_>, asked: &Asked, ending: Ending) -> Run {
     let Repeatable { scenario, seed, .. } = repeatable;
     let mut reached = asked.coverage.then(Reached::default);
     let mut planned = Vec::new();
+    let mut needs = Needs::default();
     let mut outcomes = Vec::new();
     let mut stop = None;
     let (events, failure, notes) = match ending {
@@ -356,11 +380,12 @@ fn run(repeatable: Repeatable<'_>, asked: &Asked, ending: Ending) -> Run {
             let notes = tally::Notes::from_run(scenario, &judged);
             let outcome = repeatable.finish(&mut *judged, &[], Vigilance::for_seed(seed, asked.seeds.start));
             planned = planned_failures(scenario, &judged);
+            needs = Needs::from_run(scenario, &judged, |_| true);
             (judged.events, outcome.describe(scenario, &*judged), notes)
         }
         Ending::Panicked(failure) => (0, Some(failure), tally::Notes::default()),
     };
-    Run { seed, stop, events, failure, notes, outcomes, planned, reached }
+    Run { seed, stop, events, failure, notes, outcomes, planned, needs, reached }
 }
 
 /// Returns each failure that a scenario plans, and whether it occurs in this run.
@@ -405,6 +430,7 @@ fn block(
         for (failure, occurs) in run.planned {
             *block.planned.entry(failure).or_default() += u64::from(occurs);
         }
+        block.needs.join(run.needs);
         if let Some(reached) = run.reached {
             block.reached.get_or_insert_default().join(&reached);
         }

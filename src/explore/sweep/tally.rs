@@ -42,7 +42,7 @@ pub(super) struct Notes {
 impl Notes {
     pub fn from_run(scenario: &Scenario, run: &CheckedRun) -> Self {
         let idle = skip_notes(scenario, &run.judge, |skip| !skip.spares_the_protocol());
-        let doubts = doubt_notes(scenario, &run.judge);
+        let doubts = doubt_notes(scenario, run);
         Notes {
             missed_fault: skip_notes(scenario, &run.judge, Skip::found_no_node).into_iter().next(),
             unelected: leader_note(scenario, &run.judge),

@@ -1,7 +1,7 @@
 //! The machines and messages in a state of a search, for conditions that are about them.
 
 use super::bounds::Network;
-use super::expand::{MACHINES, Machines};
+use super::expand::{MACHINES, Machines, WATCHER};
 use super::space::Desk;
 use super::tables::Tables;
 use pessimist_node::{Kinds, Node, NodeId, Watcher};
@@ -27,6 +27,11 @@ impl<'a, N: Node, W: Watcher> Contents<'a, N, W> {
             }
             Network::Unordered | Network::Duplicating => (machines, flying.to_vec()),
         }
+    }
+
+    /// Returns the watcher of a state, and its number.
+    pub fn watcher(&self, state: &[u32]) -> (u32, &W) {
+        (state[WATCHER], self.desk.watcher(state[WATCHER]))
     }
 
     /// Returns a node's state unless it is down, its durable data, and the kinds of its timers.

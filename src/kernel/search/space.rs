@@ -199,6 +199,11 @@ pub trait Space: Send + Sync {
     fn unknown_name(&self) -> Option<String> {
         None
     }
+
+    /// Returns the indexes of the invariants that have had nothing to judge in the states so far, each with the reason.
+    fn unjudged_invariants(&self) -> Vec<(usize, String)> {
+        Vec::new()
+    }
 }
 
 /// A conversion of a state from the numbers of one desk to shared numbers.

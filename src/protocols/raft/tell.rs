@@ -97,8 +97,9 @@ pub fn wins(ctx: &mut Ctx, candidate: &Replica) {
 }
 
 pub fn waits_for_votes(ctx: &mut Ctx, candidate: &Replica, voter: NodeId, granted: bool) {
-    rule!(ctx, ELECTION "5. Win" Waits: "{news}has {count} votes, and waits for a majority",
-        news = after_answer(ctx, voter, granted), count = candidate.tally_votes(ctx));
+    rule!(ctx, ELECTION "5. Win" Waits: "{news}has {count} {votes}, and waits for a majority",
+        news = after_answer(ctx, voter, granted), count = candidate.tally_votes(ctx),
+        votes = if candidate.electorates(ctx).flatten().count() == 1 { "vote" } else { "votes" });
 }
 
 pub fn gives_way(ctx: &mut Ctx, server: &Replica, leader: NodeId) {

@@ -5,7 +5,7 @@ mod coverage;
 mod text;
 
 use counterexample::{Captions, TwoStates};
-use pessimist_condition::Formula;
+use pessimist_condition::Condition;
 use pessimist_explore::proof::{Counterexample, Prover};
 use pessimist_scenario::Scenario;
 
@@ -15,7 +15,7 @@ pub struct ProofReport<'a> {
     pub called: &'a str,
     pub scenario: &'a Scenario,
     pub prover: &'a Prover,
-    pub conditions: &'a [Formula],
+    pub conditions: &'a [Condition],
 }
 
 impl ProofReport<'_> {

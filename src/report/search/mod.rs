@@ -5,7 +5,6 @@ mod json;
 
 use crate::commands::with_variant;
 use assumptions::{bounds_in_words, on_its_way};
-use pessimist_condition::Condition;
 use pessimist_explain::{Standing, UNCHECKED_HEAD, UNJUDGED_HEAD, VERDICT_HEADS};
 use pessimist_explore::{Ended, Found, Report, SearchStrategy, Searched, Trouble, failed_claim};
 use pessimist_scenario::{Exploration, Scenario, searched_conditions};
@@ -42,8 +41,7 @@ impl<'a> SearchReport<'a> {
         lines.extend(hung("", self.manner()));
         lines.push(String::new());
         lines.extend(hung("MAY HAPPEN   ", &bounds_in_words(&exploration.bounds, &self.scenario.plan.cluster)));
-        let mut formulas = searched_conditions(self.scenario).into_iter().filter_map(Condition::formula);
-        if formulas.any(|formula| !formula.kinds().is_empty()) {
+        if searched_conditions(self.scenario).iter().any(|condition| !condition.kinds().is_empty()) {
             lines.extend(hung("IN FLIGHT    ", on_its_way(&exploration.bounds)));
         }
         for (index, wanted) in self.wanted_in_words().iter().enumerate() {

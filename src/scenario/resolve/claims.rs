@@ -5,8 +5,8 @@ use crate::language::schema::At;
 use crate::plot::ExpectationRole;
 use crate::text::diagnostic::{Checked, Mistake, Span};
 use crate::text::syntax::{Body, Kind, Node};
-use pessimist_check::{self as check, COUNTED, Claim, Invariant, Property, Since, State, condition_of};
-use pessimist_condition::{self as condition, Condition, Problem, ROLES};
+use pessimist_check::{COUNTED, Claim, Invariant, Property, Since, State, condition_of};
+use pessimist_condition::{self as condition, Condition, Problem};
 use pessimist_kernel::Plan;
 use pessimist_node::{Cluster, SharedSort};
 use std::sync::Arc;
@@ -103,7 +103,7 @@ fn joined_name(names: &Names, text: &str) -> Option<Span> {
     let operands = words.split(|word| ["and", "or", "not", "&&", "||"].contains(&word.trim_start_matches('(')));
     let single_words = operands.filter(|operand| operand.len() == 1).map(|operand| operand[0]);
     let mut bare_words = single_words.map(|word| word.trim_matches(['(', ')', '!']));
-    let name = bare_words.find(|name| Condition::parse_as_function(name).is_some() && !is_known(name))?;
+    let name = bare_words.find(|name| Condition::function(name).is_some() && !is_known(name))?;
 
     // The name is a slice of the text.
     let start = name.as_ptr().addr() - text.as_ptr().addr();
@@ -142,7 +142,7 @@ fn argument_of_holds<'a>(node: &'a Node, span: &Span) -> Option<&'a Node> {
     children.into_iter().find_map(|child| argument_of_holds(child, span))
 }
 
-const FUNCTIONS: &str = "a function can state any condition. Mark it with @condition, and write only its name: see  pessimist help invariants";
+const FUNCTIONS: &str = "a function can state any condition. Mark it with @condition, and write only its name: see  pessimist help conditions";
 
 /// Rejects a condition that names a function which the protocol does not have, or has twice.
 pub fn check_functions<'a>(
@@ -166,35 +166,14 @@ pub fn check_functions<'a>(
     Err(mistake.at(span).one_of(name, known.iter().copied()).note(FUNCTIONS))
 }
 
-/// Parses a condition. `n1.NAME` makes it a formula about a field of a state, unless the name is a key or nearly one.
 fn parse(
     text: &str,
     cluster: &Cluster,
     keys: Option<Vec<String>>,
     labels: Option<Vec<String>>,
 ) -> Result<Condition, Box<Problem>> {
-    if let Some(function) = Condition::parse_as_function(text) {
-        return Ok(function);
-    }
-
     let measures = COUNTED.iter().map(|measure| measure.name()).collect();
-    let names = condition::Names { cluster, keys, labels, measures, has_states: false };
-    let condition = Condition::parse(text, &names).map(|condition| condition.also_as_formula(cluster));
-    condition.or_else(|problem| match &problem.unknown {
-        // States have more roles than facts have.
-        Some((_, known)) if *known == ROLES => Condition::parse_as_formula(text, cluster).map_err(|_| problem),
-        Some((name, _)) if text[..problem.span.start].ends_with('.') => {
-            if crate::nearest(name, names.keys.iter().flatten().map(String::as_str)).is_some() {
-                let label = "for a field, begin with `each a:`".to_owned();
-                return Err(Box::new(Problem { label, ..*problem }));
-            }
-            // The language that understands more of the text knows better what is wrong.
-            Condition::parse_as_formula(text, cluster)
-                .map_err(|other| if other.span.start > problem.span.start { other } else { problem })
-        }
-        None if names.keys.is_none() => Condition::parse_as_formula(text, cluster).map_err(|_| problem),
-        _ => Err(problem),
-    })
+    Condition::parse(text, &condition::Names { cluster, keys, labels, measures })
 }
 
 /// Converts a problem in a condition to a mistake in the file. `quoted` is the position of the condition with its quotes.
@@ -216,13 +195,16 @@ pub fn conditions<'a>(plan: &Plan, claims: impl Iterator<Item = &'a Claim>) -> V
     let mut texts: Vec<&str> = claims.map(without_not).filter_map(condition_of).collect();
     texts.shared_sort();
     texts.dedup();
-    let condition = |text: &str| {
-        // A schedule that a search has found must give a condition the meaning that it had in the search.
-        let keys = keys(&Plan { schedule: None, ..plan.clone() });
-        let formula = parse(text, &plan.cluster, keys, None).ok().filter(|it| it.formula().is_some());
-        formula.or_else(|| check::condition(text, &plan.cluster).ok())
-    };
-    texts.into_iter().filter_map(condition).map(Arc::new).collect()
+    if texts.is_empty() {
+        return Vec::new();
+    }
+
+    // A schedule that a search has found must give a condition the meaning that it had in the search. The scenario of a shrunk run can
+    // have lost the operations on a key.
+    let keys = keys(&Plan { schedule: None, ..plan.clone() });
+    let condition =
+        |text| parse(text, &plan.cluster, keys.clone(), None).or_else(|_| parse(text, &plan.cluster, None, None));
+    texts.into_iter().filter_map(|text| condition(text).ok()).map(Arc::new).collect()
 }
 
 /// Finds the position of a label in the text of a claim, because claims do not keep positions.

@@ -8,7 +8,7 @@ use crate::text::diagnostic::{Checked, Mistake, Span};
 use crate::text::syntax::Node;
 use pessimist_check::watch::{Goal, JUDGED, Wanted};
 use pessimist_check::{Claim, Invariant, Property, State, shapes};
-use pessimist_condition::{Condition, Formula};
+use pessimist_condition::Condition;
 use pessimist_kernel::search::{Bounds, Budget, Network};
 use pessimist_kernel::{Order, Plan};
 use pessimist_node::{LocalSpan, OperationId, SharedSort, SimSpan};
@@ -279,7 +279,7 @@ fn invariants<'a>(
 fn searchable(names: &Names, root: &Node, explore: &ExploreText, span: &Span, text: &str) -> Checked<Condition> {
     let condition = check_condition(names, root, span, text)?;
     let forgets = !matches!(explore.network, NetworkText::Duplicating) || explore.drops.0 != Some(0);
-    if forgets && condition.formula().and_then(Formula::about_sent).is_some() {
+    if forgets && condition.about_sent().is_some() {
         let mistake = Mistake::says(
             "a search cannot check sent, because this network forgets a message when it arrives or is lost",
         );

@@ -5,12 +5,13 @@ use crate::language::schema::At;
 use crate::text::diagnostic::{Checked, Mistake};
 use crate::text::syntax::{Kind, Node};
 use crate::{Diagnostic, Scenario};
-use pessimist_condition::Formula;
+use pessimist_condition::Condition;
 use pessimist_node::Cluster;
 
-pub fn resolve(cluster: &Cluster, texts: &[At<String>]) -> Checked<Vec<Formula>> {
+pub fn resolve(cluster: &Cluster, texts: &[At<String>]) -> Checked<Vec<Condition>> {
     let parse = |text: &At<String>| {
-        Formula::parse(&text.value, cluster).map_err(|problem| underlined(&problem, &text.value, text.span.clone()))
+        Condition::parse_for_proof(&text.value, cluster)
+            .map_err(|problem| underlined(&problem, &text.value, text.span.clone()))
     };
     texts.iter().map(parse).collect()
 }

@@ -30,7 +30,7 @@ use contacts::Contacts;
 use explore::Exploration;
 use names::{Does, Names, RuleName, checked_name};
 use pessimist_check::{Answer, Claim, Question};
-use pessimist_condition::Formula;
+use pessimist_condition::Condition;
 use pessimist_kernel::{Action, DiskPlan, Keys, Plan, Rule, RuleId, SyncHolds, Topology, UNNAMED};
 use pessimist_node::{
     Cluster, ClusterError, NodeId, SimSpan, SimTime, with_boot_choices, with_late_nodes, with_words,
@@ -45,7 +45,7 @@ pub struct Resolved {
     pub questions: Vec<Question>,
     pub choices: Vec<Vec<Choice>>,
     pub expect: Vec<Expectation>,
-    pub invariant: Vec<Formula>,
+    pub invariant: Vec<Condition>,
     pub kinds: KindNames,
     pub exploration: Exploration,
     pub prices: Option<Prices>,

@@ -62,7 +62,8 @@ pub struct Watchers {
 /// A world with its watchers.
 pub(super) struct Stepper<N: Node> {
     pub world: World<N>,
-    /// Whether formulas are judged after each step. Otherwise only the last state counts.
+    /// Whether formulas are judged after each step. Otherwise only the last state counts, and the start, which shows a
+    /// goal that checks nothing.
     pub follows_formulas: bool,
     config: N::Config,
     watchers: Watchers,
@@ -89,7 +90,7 @@ impl<N: Node> Stepper<N> {
             return world.step(&mut (&mut (witness, more) as &mut dyn Sink<N>));
         };
         let over = world.step(&mut (&mut ((witness, more), &mut *observer) as &mut dyn Sink<N>));
-        if *follows_formulas {
+        if *follows_formulas || world.now() == SimTime::ZERO {
             observer.look(world, config);
         }
         over

@@ -1,7 +1,7 @@
 //! Runs a scenario with one type of node.
 
 use super::branches;
-use super::formulas::{NameCheck, Observer, WithFormulas};
+use super::formulas::{NameCheck, Observer, WithConditions};
 use super::handlers::Handlers;
 use super::live::{Live, LiveRun, Stepper, Watchers};
 use super::model::Model;
@@ -11,6 +11,7 @@ use super::simulated_session::Run;
 use super::skipped::note_planned_faults;
 use super::steered::{Steered, SteeredRun};
 use super::turns::Resume;
+use crate::Exploration;
 use pessimist_check::watch::{Goal, Wanted, Watch};
 use pessimist_check::{
     Claim, Coverage, Feature, Guaranteed, Judge, Measures, Meter, Traffic, deciding_event, mark_quiet,
@@ -211,6 +212,10 @@ impl<N: Node> Sink<N> for Shared<'_> {
     fn event(&mut self, event: &Event<'_, N>) {
         self.0.borrow_mut().event(event);
     }
+
+    fn state(&mut self, id: EventId, node: NodeId, state: Option<&N>) {
+        self.0.borrow_mut().state(id, node, state);
+    }
 }
 
 impl<N: Node> Prepared<N> {
@@ -244,9 +249,9 @@ impl<N: Node> Prepared<N> {
         }
     }
 
-    /// Returns an observer for the formulas in claims; `None` if there are none.
+    /// Returns an observer for the conditions that read states; `None` if there are none.
     fn observer(&self) -> Option<Observer> {
-        let formulas: Vec<_> = self.claims.conditions.iter().filter_map(|it| it.formula()).cloned().collect();
+        let formulas: Vec<_> = self.claims.conditions.iter().filter(|it| it.reads_states()).cloned().collect();
         (!formulas.is_empty()).then(|| {
             Observer::new(&self.plan.cluster, formulas, self.claims.keeps_messages).for_claims(&self.claims.expected)
         })
@@ -257,7 +262,7 @@ impl<N: Node> Prepared<N> {
     }
 
     fn has_formulas(&self) -> bool {
-        self.claims.conditions.iter().any(|it| it.formula().is_some())
+        self.claims.conditions.iter().any(|it| it.reads_states())
     }
 
     fn session(
@@ -386,23 +391,23 @@ impl<N: Node> Runner for Prepared<N> {
     }
 
     fn space(&self, bounds: &Bounds, wanted: &Wanted) -> Result<Box<dyn Space>, NoSpace> {
-        let watch = Watch::new(&self.plan.cluster, wanted.clone());
-        // A protocol can declare leaders and terms that its states have under other names.
-        let judged_by = |condition: &Arc<Condition>| match (condition.formula(), condition.about_facts()) {
-            (Some(formula), Some(facts)) if !self.names.fits::<N>(formula, &self.plan, &self.config) => {
-                Arc::new(facts)
+        let invariants = self.claims.invariants.iter().enumerate();
+        let mut conditions: Vec<_> =
+            invariants.map(|(index, it)| (Exploration::invariant(index), it.clone())).collect();
+        for (index, goal) in wanted.sometimes.iter().enumerate() {
+            if let Goal::Meets(condition) = goal {
+                conditions.push((wanted.sometimes(index), self.claims.goals[*condition].clone()));
             }
-            _ => Arc::clone(condition),
-        };
-        let invariants: Vec<_> = self.claims.invariants.iter().map(judged_by).collect();
-        let with_mark = |(index, goal): (usize, &Goal)| match goal {
-            Goal::Meets(condition) => Some((wanted.sometimes(index), judged_by(&self.claims.goals[*condition]))),
-            _ => None,
-        };
-        let goals: Vec<_> = wanted.sometimes.iter().enumerate().filter_map(with_mark).collect();
-        let watch = watch.with_conditions(&self.plan.cluster, &invariants, &goals);
+        }
+        for (_, condition) in &mut conditions {
+            *condition = self.names.for_search::<N>(condition, &self.plan, &self.config);
+        }
+
+        let unmarked: Vec<_> = conditions.iter().map(|(_, condition)| condition.clone()).collect();
+        let watch = Watch::new(&self.plan.cluster, wanted.clone()).with_conditions(&self.plan.cluster, &unmarked);
         let space = Machines::<N, Watch>::new(&self.plan, self.config.clone(), bounds.clone(), watch)?;
-        Ok(WithFormulas::around(space, (wanted, &invariants, &goals), (&self.plan, &self.config), &self.names))
+        let invariants = self.claims.invariants.len();
+        Ok(WithConditions::around(space, conditions, invariants, (&self.plan, &self.config), &self.names))
     }
 
     fn model(&self, bounds: &Bounds) -> Result<Box<dyn Model>, NoSpace> {

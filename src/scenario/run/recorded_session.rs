@@ -16,7 +16,7 @@ use pessimist_check::{
     run_details_mut, set_guaranteed, set_maelstrom_rules, set_observed, set_skipped_faults, skipped_faults,
     tells_of_code_failure,
 };
-use pessimist_condition::{Formula, Observed};
+use pessimist_condition::{Condition, Observed};
 use pessimist_explain::{
     CausalStep, Chart, ChartRequest, History, Replayer, Role, Status, StatusChange, Tape, Transition, chart,
 };
@@ -391,8 +391,8 @@ impl Session for RecordedSession {
         &self.moments
     }
 
-    fn observe(&mut self, formula: &Formula) -> Option<Observed> {
-        self.again(self.trace.ids().next_back()?)?.observe(formula)
+    fn observe(&mut self, condition: &Arc<Condition>) -> Option<Observed> {
+        self.again(self.trace.ids().next_back()?)?.observe(condition)
     }
 
     fn applied(&self, _: RuleId) -> u32 {

@@ -4,7 +4,7 @@ use super::excerpt::{ChangeForm, Excerpt};
 use super::located::Located;
 use super::work::Work;
 use pessimist_check::Claim;
-use pessimist_condition::{Formula, Observed};
+use pessimist_condition::{Condition, Observed};
 use pessimist_explain::{CausalStep, Chart, ChartRequest, Replayer, Tape, chart};
 use pessimist_kernel::{RuleId, StopReason, Stuck};
 use pessimist_node::{
@@ -122,9 +122,9 @@ pub trait Session: Send {
     /// not know the states of nodes reports nothing.
     fn follow(&mut self, _follower: &mut Follower<'_>) {}
 
-    /// Replays the run and judges a formula after each step. Each change has the first event of its step. Returns
+    /// Replays the run and judges a condition after each step. Each change has the first event of its step. Returns
     /// `None` if the states of nodes are not known.
-    fn observe(&mut self, _formula: &Formula) -> Option<Observed> {
+    fn observe(&mut self, _condition: &Arc<Condition>) -> Option<Observed> {
         None
     }
 

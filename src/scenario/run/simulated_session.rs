@@ -20,7 +20,7 @@ use super::session::{Countdown, Flight, Follower, Inside, Moment, NodePicture, P
 use super::states::disk_phrases;
 use super::work::Work;
 use pessimist_check::Claim;
-use pessimist_condition::{Formula, Observed};
+use pessimist_condition::{Condition, Observed};
 use pessimist_explain::{CausalStep, Chart, ChartRequest, Replayer, STEPS, Tape, chart, why};
 use pessimist_kernel::{
     CLIENTS, InFlight, OutcomeLog, Plan, RuleId, StopReason, Stuck, World, has_held_message, held_events, kept_steps,
@@ -439,8 +439,8 @@ impl<N: Node> Session for Run<N> {
         }
     }
 
-    fn observe(&mut self, formula: &Formula) -> Option<Observed> {
-        let observer = Observer::new(self.trace.cluster(), vec![formula.clone()], self.claims.keeps_messages);
+    fn observe(&mut self, condition: &Arc<Condition>) -> Option<Observed> {
+        let observer = Observer::new(self.trace.cluster(), vec![condition.clone()], self.claims.keeps_messages);
         let mut observed = self.observed_by(observer).pop()?;
         for change in observed.steps.iter_mut().flatten() {
             change.event = EventId(self.steps[self.step_of(change.event)]);

@@ -1,4 +1,4 @@
-//! Converts states and messages of any protocol to the values that formulas see.
+//! Converts states and messages of any protocol to the values that conditions see.
 
 use super::runner::caught;
 use pessimist_condition::{Data, Message, Number};
@@ -13,6 +13,7 @@ type Fields = Vec<(Arc<str>, Data)>;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NodeState {
     /// A record with the node's own fields, and then `down`, `disk`, `timers`, `role` and `term` unless it has such fields itself.
+    /// A node that is down has no role.
     pub record: Data,
     /// The number of its own fields. While the node is down, these are the fields of its disk.
     pub own: usize,
@@ -42,7 +43,7 @@ pub fn node_state<N: Node>(
         ("down", Some(Data::flag(state.is_none()))),
         ("disk", Some(stored.clone())),
         ("timers", Some(Data::List(timers.iter().map(|kind| Data::Word((*kind).into())).collect()))),
-        ("role", Some(state.map_or(Data::None, |state| Data::Word(state.badge().role.into())))),
+        ("role", state.map(|state| Data::Word(state.badge().role.into()))),
         ("term", term),
     ];
     for (name, value) in others {
@@ -113,7 +114,7 @@ fn data(tree: &Tree, cluster: &Cluster) -> Data {
             (None, Some(number)) => Data::Number(number),
             (None, None) => Data::Word(word.as_str().into()),
         },
-        Tree::Text(text) => cluster.find(text).map_or_else(|| Data::Word(text.as_str().into()), Data::Node),
+        Tree::Text(text) => Data::from_text(text, cluster),
         Tree::Sequence(items) => Data::List(all(items)),
         Tree::Map(entries) => {
             Data::Map(entries.iter().map(|(key, value)| (data(key, cluster), data(value, cluster))).collect())

@@ -3,8 +3,9 @@
 //!
 //! The trace answers most terms. It does not contain the contents of messages: these need a repeated run, so they are checked last.
 
+use super::logic::{Combined, Logic};
 use crate::timeline::words;
-use pessimist_condition::{Combined, Logic, Relation};
+use pessimist_condition::Relation;
 use pessimist_node::{EventId, FactKind, NodeId, RuleBox, SimSpan, SourceLine};
 use pessimist_scenario::{line_in, nearest};
 use pessimist_trace::{EventKind, Trace, Tree};
@@ -167,7 +168,6 @@ struct Terms<'a> {
 
 impl Combined for Terms<'_> {
     type Statement = Test;
-    type Mistake = String;
 
     fn skip(&mut self, word: &str) -> bool {
         let is_it = self.words.get(self.next).is_some_and(|next| next == word);

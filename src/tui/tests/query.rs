@@ -122,7 +122,7 @@ fn a_run_continues_until_a_condition_holds() {
     assert_eq!(model.cursor, here);
     assert!(until(&mut model, "leader").contains("expected a comparison, or the name of a function"));
     for (text, wrong) in [
-        ("n9.role = leader", "no node is called \"n9\"; nearest: n5"),
+        ("n9.role = leader", "no node or variable is called \"n9\"; nearest: n5"),
         ("leader = n1", "no key or measure is called \"leader\""),
         ("n1.term >", "expected a name or a value, found the end"),
     ] {

@@ -135,7 +135,7 @@ pub fn continue_until(model: &mut Model, mut until: Until) {
         // A node's state changes at one of its own events or at a fault, and not at the messages that a handler sends.
         let kind = model.trace().record(id).kind();
         let matters = !matches!(kind, EventKind::Send | EventKind::Lost) && model.rows().shows(id);
-        if matters && until.holds(model.show.session.as_mut(), id) {
+        if matters && until.holds(id) {
             go(model, id.0);
             model.notice = Some(format!("{} holds from {id} on", until.text));
             return;

@@ -64,7 +64,7 @@ fn a_later_fault_cannot_excuse_a_failure() {
 fn a_real_failure_counts_beside_an_early_end() {
     let folder = far_member(&format!("{ONE_BROADCAST}, expect: [Holds(BroadcastValidity), AtMost(Sent, 0)]"));
 
-    assert_has(&output(&folder, 4, "run it.ron"), &["NOT JUDGED BroadcastValidity"]);
+    assert_has(&output(&folder, 1, "run it.ron"), &["NOT JUDGED BroadcastValidity"]);
     assert_has(&output(&folder, 1, "sweep it.ron --seeds 0..2"), &["BROKEN AtMost(Sent, 0)"]);
 }
 

@@ -30,7 +30,7 @@ fn a_function_is_judged(language: Language, mistake: (&str, &str)) {
     says(&folder, 0, "run kept.ron", &["held money_is_conserved"]);
 
     folder.change(main, mistake.0, mistake.1);
-    says(&folder, 1, "run it.ron", &["the function fails", &format!("{main}:")]);
+    says(&folder, 4, "run it.ron", &["the function fails", &format!("{main}:")]);
 }
 
 #[test]
@@ -54,11 +54,11 @@ fn a_function_only_looks() {
         ("nodes['ann'].balance = 99; assert total < 30", 0, "held"),
         ("return all(node.me == name not in node.others for name, node in nodes.items())", 0, "held"),
         ("assert total < 21", 1, "assert total < 21"),
-        ("nodes['ann'].send('ben', 'Coin', amount=1); return True", 1, "a condition only looks"),
-        ("return nodes['ann'].now() > 0", 1, "a condition only looks"),
-        ("total == 20", 1, "expected True or False"),
-        ("if total == 21: return True", 1, "expected True or False"),
-        ("return (node.balance > 0 for node in nodes.values())", 1, "expected True or False"),
+        ("nodes['ann'].send('ben', 'Coin', amount=1); return True", 4, "a condition only looks"),
+        ("return nodes['ann'].now() > 0", 4, "a condition only looks"),
+        ("total == 20", 4, "expected True or False"),
+        ("if total == 21: return True", 4, "expected True or False"),
+        ("return (node.balance > 0 for node in nodes.values())", 4, "expected True or False"),
     ] {
         let folder = bank("looks", Language::Python);
         folder.change("main.py", PYTHON_ASSERTION, body);
@@ -81,21 +81,21 @@ fn each_says(test: &str, language: Language, part: &str, cases: &[(&str, i32, &s
 fn a_function_in_python_cannot_pass_by_accident() {
     pessimist_testing::needs_python!();
     let cases = [
-        ("return [total == 20]", 1, "found list: return all(..)"),
-        ("return map(bool, [total == 20])", 1, "found map: return all(..)"),
-        ("return total == 20 or 'too much'", 1, "found str"),
-        ("return total", 1, "found int"),
-        ("yield total == 20", 1, "found generator"),
-        ("all([total == 20])", 1, "found None"),
-        ("assert total > 0; total == 20", 1, "found None"),
-        ("assert total > 0\n    if total == 20: return True", 1, "found None"),
-        ("assert (total == 20, 'too much')", 1, "is always true"),
-        ("assert (it == 20 for it in [total])", 1, "write all(..)"),
-        ("check(total)\ndef check(total): assert (total == 20, 'too much')", 1, "in check, is always true"),
-        ("assert Box().ok\nclass Box:\n    def ok(self): return False", 1, "write ok()"),
-        ("return all(it.ok for it in [Box()])\nclass Box:\n    def ok(self): return False", 1, "write ok()"),
-        ("assert total > 0; fair(total)\ndef fair(total): return total == 20", 1, "does not use the result"),
-        ("check(total)\ndef check(total): assert total == 20; yield", 1, "found None"),
+        ("return [total == 20]", 4, "found list: return all(..)"),
+        ("return map(bool, [total == 20])", 4, "found map: return all(..)"),
+        ("return total == 20 or 'too much'", 4, "found str"),
+        ("return total", 4, "found int"),
+        ("yield total == 20", 4, "found generator"),
+        ("all([total == 20])", 4, "found None"),
+        ("assert total > 0; total == 20", 4, "found None"),
+        ("assert total > 0\n    if total == 20: return True", 4, "found None"),
+        ("assert (total == 20, 'too much')", 4, "is always true"),
+        ("assert (it == 20 for it in [total])", 4, "write all(..)"),
+        ("check(total)\ndef check(total): assert (total == 20, 'too much')", 4, "in check, is always true"),
+        ("assert Box().ok\nclass Box:\n    def ok(self): return False", 4, "write ok()"),
+        ("return all(it.ok for it in [Box()])\nclass Box:\n    def ok(self): return False", 4, "write ok()"),
+        ("assert total > 0; fair(total)\ndef fair(total): return total == 20", 4, "does not use the result"),
+        ("check(total)\ndef check(total): assert total == 20; yield", 4, "found None"),
         ("return True\n@condition\ndef money_is_conserved(nodes): return True", 3, "two conditions are called"),
     ];
     each_says("accident", Language::Python, PYTHON_ASSERTION, &cases);
@@ -146,7 +146,7 @@ fn asserts_in_python_cannot_be_switched_off() {
     assert_has(&printed, &["the total is 21"]);
 
     if cfg!(unix) {
-        assert_has(&folder.expect(1, &["run", "it.ron", "--program", "python3 -O main.py"]), &["PYTHONOPTIMIZE"]);
+        assert_has(&folder.expect(4, &["run", "it.ron", "--program", "python3 -O main.py"]), &["PYTHONOPTIMIZE"]);
     }
 }
 
@@ -156,19 +156,19 @@ fn a_function_in_javascript_cannot_pass_by_accident() {
     let cases = [
         ("console.assert(total === 20, 'found %d', total);", 1, "): found 21"),
         ("console.assert(total < 30);", 0, "held money"),
-        ("return [total === 20];", 1, "found an array"),
-        ("return [total === 20].values();", 1, "an iterator"),
-        ("return total === 20 || 'too much';", 1, "found a string"),
-        ("return total;", 1, "of type number"),
-        ("return Promise.reject(Error());", 1, "cannot be async"),
-        ("total === 20; // assert(this)", 1, "found undefined"),
-        ("assert(total > 0); if (total === 20) return true;", 1, "found undefined"),
+        ("return [total === 20];", 4, "found an array"),
+        ("return [total === 20].values();", 4, "an iterator"),
+        ("return total === 20 || 'too much';", 4, "found a string"),
+        ("return total;", 4, "of type number"),
+        ("return Promise.reject(Error());", 4, "cannot be async"),
+        ("total === 20; // assert(this)", 4, "found undefined"),
+        ("assert(total > 0); if (total === 20) return true;", 4, "found undefined"),
         ("console.log('total', total); return total === 20;", 1, "it printed: total 21"),
     ];
     each_says("accident", Language::JavaScript, "assert(total === 20, `the total is ${total}`);", &cases);
 
     let with_default = "(nodes, inFlight = []) => { if (inFlight.length) throw Error('a coin has arrived');";
-    each_says("default", Language::JavaScript, "(nodes, inFlight) => {", &[(with_default, 1, "a coin has arrived")]);
+    each_says("default", Language::JavaScript, "(nodes, inFlight) => {", &[(with_default, 4, "a coin has arrived")]);
 }
 
 #[test]
@@ -176,7 +176,7 @@ fn a_function_in_javascript_cannot_pass_by_accident() {
 fn functions_in_go_and_java_cannot_pass_by_accident() {
     let other_type = r#"pessimist.Condition("money_is_conserved", func(map[string]*Coin) bool { return true })"#;
     let prints = r#"pessimist.Condition("money_is_conserved", func(map[string]*Bank) bool { fmt.Println("seen"); return false })"#;
-    let cases = [(other_type, 1, "would always be empty"), (prints, 1, "it printed: seen")];
+    let cases = [(other_type, 4, "would always be empty"), (prints, 1, "it printed: seen")];
     each_says("accident", Language::Go, r#"pessimist.Condition("money_is_conserved", moneyIsConserved)"#, &cases);
 
     let other_class = r#"class Other extends Bank {}
@@ -187,9 +187,9 @@ fn functions_in_go_and_java_cannot_pass_by_accident() {
     let without_assertions = r#"Main.class.getClassLoader().clearAssertionStatus();
         Pessimist.condition("money_is_conserved","#;
     let cases = [
-        (other_class, 1, "would always be empty"),
+        (other_class, 4, "would always be empty"),
         (prints, 1, "it printed: seen"),
-        (without_assertions, 1, "start java with -ea"),
+        (without_assertions, 4, "start java with -ea"),
     ];
     each_says("accident", Language::Java, r#"Pessimist.condition("money_is_conserved","#, &cases);
 }

@@ -98,7 +98,7 @@ fn a_guard_is_judged_over_all_seeds() {
         folder.expect(0, &["test"]);
 
         folder.change("main.py", "[False, False, True]", "[False]");
-        assert_has(&folder.expect(4, &["test"]), &["gets far enough", "Sometimes(AtLeast(Leaders, 2))"]);
+        assert_has(&folder.expect(1, &["test"]), &["gets far enough", "Sometimes(AtLeast(Leaders, 2))"]);
         let swept = folder.expect(0, &["sweep", "scenarios/one.ron", "--seeds", "0..5", "--program", "."]);
         assert_has(&swept, &["no seed meets Sometimes(AtLeast(Leaders, 2))"]);
     }

@@ -4,32 +4,33 @@ use super::{Folder, assert_has};
 use pessimist_testing::finish;
 use regex::Regex;
 
-/// The columns of the table. A scenario that checks nothing has no expectation, and its protocol declares no fact.
-const OUTCOMES: [&str; 6] = ["held", "broken", "unjudged", "unchecked", "error", "livelock"];
+/// The columns of the table. A scenario that checks nothing has no expectation, and its protocol declares no fact. The last two are
+/// conditions: one names no field, and the premise of the other is never true.
+const OUTCOMES: [&str; 8] = ["held", "broken", "unjudged", "unchecked", "error", "livelock", "misspelt", "vacuous"];
 
 /// A command has no such outcome: a search has no time for a livelock, and a log runs no code.
 const NONE: i32 = -1;
 
 /// The commands, in the order in which they run. `{}` stands for the outcome, which is the name of a folder.
 #[rustfmt::skip]
-const TABLE: [(&str, [i32; 6]); 16] = [
-    ("run {}/scenarios/it.ron --program {}",                                    [0, 1, 4, 4, 1, 1]),
-    ("run {}/scenarios/it.ron --program {} --format jsonl --out {}.jsonl",      [0, 1, 4, 4, 1, 1]),
-    ("run {}.jsonl --program {}",                                               [0, 1, 4, 4, 1, 1]),
-    ("run {}.jsonl",                                                            [0, 1, 4, 4, 1, 1]),
-    ("sweep {}/scenarios/it.ron --program {} --seeds 0..2 --out {}.sweep",      [0, 1, 4, 4, 1, 1]),
-    ("merge {}.sweep",                                                          [0, 1, 4, 4, 1, 1]),
-    ("hunt {}/scenarios/it.ron --program {} --runs 3",                          [0, 1, 4, 4, 1, 1]),
-    ("test {}",                                                                 [0, 1, 4, 4, 1, 1]),
-    ("explore {}/search.ron --program {}",                                      [0, 1, 4, 3, 1, NONE]),
-    ("prove {}/search.ron --program {} --file {}/conditions",                   [0, 1, NONE, NONE, 1, NONE]),
-    ("judge {}/log.jsonl --promise ElectionSafety",                             [0, 1, 4, NONE, NONE, NONE]),
-    ("judge {}/log.jsonl",                                                      [NONE, NONE, NONE, 4, NONE, NONE]),
-    ("check-history {}/history.edn --model register",                           [0, 1, 4, NONE, NONE, NONE]),
-    ("maelstrom test -w echo --bin {}/echo.py --time-limit 1 --rate 10",        [0, 1, NONE, NONE, 1, NONE]),
-    ("maelstrom test -w echo --bin {}/echo.py --time-limit 1 --rate 0.001",     [NONE, NONE, 4, NONE, NONE, NONE]),
+const TABLE: [(&str, [i32; 8]); 16] = [
+    ("run {}/scenarios/it.ron --program {}",                                    [0, 1, 4, 4, 1, 1, 4, 0]),
+    ("run {}/scenarios/it.ron --program {} --format jsonl --out {}.jsonl",      [0, 1, 4, 4, 1, 1, 4, 0]),
+    ("run {}.jsonl --program {}",                                               [0, 1, 4, 4, 1, 1, 4, 0]),
+    ("run {}.jsonl",                                                            [0, 1, 4, 4, 1, 1, 4, 0]),
+    ("sweep {}/scenarios/it.ron --program {} --seeds 0..2 --out {}.sweep",      [0, 1, 4, 4, 1, 1, 4, 4]),
+    ("merge {}.sweep",                                                          [0, 1, 4, 4, 1, 1, 4, 4]),
+    ("hunt {}/scenarios/it.ron --program {} --runs 3",                          [0, 1, 4, 4, 1, 1, 4, 4]),
+    ("test {}",                                                                 [0, 1, 4, 4, 1, 1, 4, 4]),
+    ("explore {}/search.ron --program {}",                                      [0, 1, 4, 3, 1, NONE, 3, 4]),
+    ("prove {}/search.ron --program {} --file {}/conditions",                   [0, 1, NONE, NONE, 1, NONE, 3, 0]),
+    ("judge {}/log.jsonl --promise ElectionSafety",                             [0, 1, 4, NONE, NONE, NONE, NONE, NONE]),
+    ("judge {}/log.jsonl",                                                      [NONE, NONE, NONE, 4, NONE, NONE, NONE, NONE]),
+    ("check-history {}/history.edn --model register",                           [0, 1, 4, NONE, NONE, NONE, NONE, NONE]),
+    ("maelstrom test -w echo --bin {}/echo.py --time-limit 1 --rate 10",        [0, 1, NONE, NONE, 1, NONE, NONE, NONE]),
+    ("maelstrom test -w echo --bin {}/echo.py --time-limit 1 --rate 0.001",     [NONE, NONE, 4, NONE, NONE, NONE, NONE, NONE]),
     // The status says whether a failure was shrunk, so a run that holds has 1.
-    ("shrink {}/scenarios/it.ron --program {}",                                 [1, 0, 4, 4, 0, 0]),
+    ("shrink {}/scenarios/it.ron --program {}",                                 [1, 0, 4, 4, 0, 0, NONE, NONE]),
 ];
 
 /// The commands whose status says nothing about a protocol. Those of `diff` and `replay` say whether two runs are equal, that of
@@ -66,7 +67,6 @@ class Own(Node):
 run(Own, protocol="Own")
 "#;
 
-const NEVER_WRONG: &str = r#""each a: not a.wrong""#;
 const READY: &str = r#"Eventually(that: "each a: a.ready", after: End)"#;
 
 fn scenario(settings: &str, fields: &str) -> String {
@@ -86,17 +86,22 @@ fn write_inputs(folder: &Folder, outcome: &str) {
     new_program(folder, outcome);
     let write = |file: &str, text: &str| folder.write(&format!("{outcome}/{file}"), text);
 
+    let condition = match outcome {
+        "misspelt" => "each a: not a.wrnog",
+        "vacuous" => "each a: if a.beats > 0 then a.wrong",
+        _ => "each a: not a.wrong",
+    };
     let (expect, always) = match outcome {
-        "unjudged" => ("Holds(Agreement)".to_owned(), "Agreement"),
-        "unchecked" => (String::new(), ""),
-        "livelock" => (READY.to_owned(), ""),
-        _ => (format!("Always({NEVER_WRONG})"), NEVER_WRONG),
+        "unjudged" => ("Holds(Agreement)".to_owned(), "Agreement".to_owned()),
+        "unchecked" => (String::new(), String::new()),
+        "livelock" => (READY.to_owned(), String::new()),
+        _ => (format!("Always({condition:?})"), format!("{condition:?}")),
     };
     let habit = format!("habit: {outcome:?}");
     write("scenarios/it.ron", &scenario(&habit, &format!("expect: [{expect}]")));
     write("search.ron", &scenario(&habit, &format!("explore: (timeouts: 1, always: [{always}])")));
 
-    write("conditions", "each a: not a.wrong\n");
+    write("conditions", condition);
 
     let (fact, term, end, read, echo) = match outcome {
         "broken" => ("BecameLeader", 1, "ok", 2, "''"),
@@ -181,6 +186,16 @@ fn without_a_list_expect_only_a_single_run_needs_no_verdict() {
     assert_has(&folder.expect(0, &["run", "it.ron", "--program", "lab"]), &["expects nothing"]);
     folder.expect(4, &["run", "it.ron", "--program", "lab", "--set", "expect=[]"]);
     folder.expect(4, &["sweep", "it.ron", "--program", "lab", "--seeds", "0..2"]);
+}
+
+#[test]
+fn a_hunt_does_not_judge_a_goal_that_is_true_from_the_start() {
+    pessimist_testing::needs_python!();
+    let folder = Folder::new("true at once");
+    new_program(&folder, "lab");
+    folder.write("it.ron", &scenario(r#"beat: "7ms""#, r#"expect: [Eventually(that: "each a: not a.wrong")]"#));
+
+    assert_has(&folder.expect(4, &["hunt", "it.ron", "--program", "lab", "--runs", "200"]), &["NOT JUDGED"]);
 }
 
 #[test]

@@ -48,7 +48,10 @@ fn the_check_finds_a_wrong_solution_and_a_mistake_that_no_test_catches() {
     folder.write("own/hidden/forgotten.ron", &folder.read("own/hidden/lossy.ron"));
     folder.write("own/hidden/lossy.py", "def test_unlisted(run):\n    run.wait(1)\n");
     folder.write("own/scenarios/old.ron", &folder.read("own/scenarios/first.ron").replace("Register", "Other"));
-    folder.write("own/scenarios/new.ron", &folder.read("own/scenarios/first.ron").replace("'stores'", "'stors'"));
+    folder.write(
+        "own/scenarios/new.ron",
+        &folder.read("own/scenarios/first.ron").replace("most('stores') <= 1", "count('stors') = 0"),
+    );
     folder.change("own/tests.txt", "scenarios/first.ron", "scenarios/new.ron");
     let printed = check();
     let notes = ["handout.md still has", "names hidden/forgotten.ron", "students get scenarios/old.ron", "'stors'"];
@@ -100,13 +103,13 @@ fn grading_warns_about_a_test_that_nobody_passes() {
 }
 
 #[test]
-fn a_field_that_is_read_as_a_key_gets_a_hint() {
+fn a_field_of_one_node_needs_no_quantifier_beside_own_operations() {
     pessimist_testing::needs_python!();
     let folder = Folder::with_lab("field or key", "chord");
     folder.change("lab/scenarios/crash.ron", "expect: [", "expect: [Always(\"n8.successor = n21\"), ");
     let output = folder.command(&["run", "lab/scenarios/crash.ron", "--program", "lab"]).output().unwrap();
     let printed = String::from_utf8_lossy(&output.stdout).split_whitespace().collect::<Vec<_>>().join(" ");
-    assert_has(&printed, &["successor is read as a key: if it is a field, begin with `each a:`"]);
+    assert_has(&printed, &["held n8.successor = n21 from"]);
 }
 
 /// The book's test leaves out the blocks of this page, which run programs. Their lines must appear in this order.

@@ -115,7 +115,7 @@ fn a_fault_that_never_happens_fails_its_test() {
         let folder = lab("faults", APPOINTED, how, &format!("faults: [({fault})], expect: [AtMost(Sent, 0)]"));
         folder.expect(0, &["test"]);
         folder.change("main.py", "'a'", "'nobody'");
-        assert_has(&folder.expect(4, &["test"]), &[reason]);
+        assert_has(&folder.expect(1, &["test"]), &[reason]);
     }
     // This node leads in a quarter of the runs.
     let lucky = APPOINTED.replace("'a'", "self.choose(['w', 'x', 'y', 'a'])");

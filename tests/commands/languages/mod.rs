@@ -22,7 +22,7 @@ const ELECTION: &str = "languages/election.ron";
 const PYTHON: &str = "languages/python/raft.py";
 const JAVASCRIPT: &str = "languages/javascript/raft.mjs";
 const LISTS: &str = r#"Scenario(title: "lists", protocol: Lists(), cluster: {"replica": ["n1", "n2"]},
-    faults: [(every: "30ms", do: Crash(Random), lasting: "1ms")], until: "80ms")"#;
+    faults: [(every: "30ms", do: Crash(Random), lasting: "1ms")], expect: [AtLeast(Crashes, 1)], until: "80ms")"#;
 
 /// Returns the exit status of a command, and its output followed by its errors.
 fn execute(words: &[&str]) -> (i32, String) {

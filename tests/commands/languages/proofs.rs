@@ -61,6 +61,6 @@ fn a_search_does_not_pass_a_condition_that_it_never_knows() {
         let claim = format!("explore: (timeouts: 2), expect: [Always({condition:?})], until");
         let scenario = write(&folder, "s.ron", &SCENARIO.replace("until", &claim));
         let (status, text) = execute(&["explore", &scenario, "--program", &program]);
-        assert!(status == 4 && text.contains("NOT JUDGED") && text.contains("never known"), "{condition}: {text}");
+        assert!(status == 4 && text.contains("NOT JUDGED") && text.contains("never had"), "{condition}: {text}");
     }
 }

@@ -32,14 +32,13 @@ fn story(name: &str, program: &str, scenario: &str) -> String {
 }
 
 #[test]
-fn a_report_names_the_missing_field_and_the_node_that_is_down() {
+fn a_report_names_the_missing_field_and_skips_the_node_that_is_down() {
     pessimist_testing::needs_python!();
     let text = story("no-operation", LOG, WRITES);
     for wanted in [
         "no fact Applied has the field operation",
         r#"when it received Put (key: "x", op: 0, value: "tea")"#,
-        "n1 is down",
-        "if not a.down then",
+        "held each server a: length(a.log) <= 9",
     ] {
         assert!(text.contains(wanted), "{wanted}: {text}");
     }
@@ -51,7 +50,7 @@ fn a_report_names_the_missing_field_and_the_node_that_is_down() {
 #[test]
 fn a_long_formula_is_shown_if_it_is_the_only_broken_one() {
     pessimist_testing::needs_python!();
-    let formula = "a.down and a.role = none and ".repeat(14);
+    let formula = "a.down and a.down = true and ".repeat(14);
     let expected = format!("expect: [Always(\"never server a: {formula}a.down\")])");
     let scenario = WRITES.split("expect:").next().unwrap().to_owned() + &expected;
 

@@ -2,7 +2,7 @@
 
 use super::{all, read};
 use pessimist::scenario::{Registry, Scenario};
-use pessimist_condition::Formula;
+use pessimist_condition::Condition;
 use pessimist_explore::proof::{Failure, MOST_STATES, Obstacle, Prover, Tried, Verdict};
 use pessimist_scenario::{invariant, with_another_node};
 use pessimist_trace::Lines;
@@ -50,7 +50,7 @@ fn induction_begins_in_states_that_no_node_has_in_a_run() {
     let hint = by_fields.hint(&found);
     assert!(!hint.is_empty());
     for fact in hint {
-        assert!(Formula::parse(&fact, &scenario.plan.cluster).is_ok(), "{fact}");
+        assert!(Condition::parse_for_proof(&fact, &scenario.plan.cluster).is_ok(), "{fact}");
     }
 
     let mut limited = prover(&scenario, 1000).with_most_trials(100);
@@ -96,7 +96,7 @@ fn a_protocol_without_a_last_term_is_undecided() {
         None,
     )
     .unwrap();
-    let condition = Formula::parse("each a: a.term >= 0", &scenario.plan.cluster).unwrap();
+    let condition = Condition::parse_for_proof("each a: a.term >= 0", &scenario.plan.cluster).unwrap();
     assert!(matches!(prover(&scenario, 50).prove(&[condition]).unwrap(), Verdict::Undecided(_)));
 }
 
@@ -110,7 +110,7 @@ fn a_panic_is_an_answer() {
         let scenario = Scenario::parse("strict.ron", &text, None).unwrap();
         let runner = Registry::empty().with::<strict::Strict>("Strict").prepare(&scenario).unwrap();
         let conditions: Vec<_> =
-            conditions.iter().map(|text| Formula::parse(text, &scenario.plan.cluster).unwrap()).collect();
+            conditions.iter().map(|text| Condition::parse_for_proof(text, &scenario.plan.cluster).unwrap()).collect();
         Prover::new(&scenario, runner.as_ref(), 1000).unwrap().prove(&conditions).unwrap()
     };
     let is_panic = |failure: &Failure| matches!(failure, Failure::Panic(text) if text.contains("a second token"));

@@ -16,19 +16,18 @@ use crate::progress::{Progress, interrupted, interruptible, pool};
 use crate::settings::SettingOptions;
 use clap::Args;
 use exercised::Exercised;
-use pessimist_check::{Claim, Ruling, State, TRUE_FROM_START, condition_of, has_failed_function, is_true_from_start};
+use pessimist_check::{Claim, Ruling, State, condition_of, has_failed_function};
 use pessimist_explain::{UNCHECKED_HEAD, UNJUDGED_HEAD, headed};
 use pessimist_explore::hunt::{self, Find, Hunted, describe_model};
 use pessimist_explore::shrink::{self, Goal, Shrunk, Stand, expected_failure};
 use pessimist_explore::{Purpose, Scorecard, has_nothing_to_check};
 use pessimist_report::with_variant;
 use pessimist_scenario::{
-    Expectation, RecordedRun, Registry, Runner, Scenario, describe_skip, exclusion_note, expecting_no_violation,
-    is_plot, only_for_searches, shrunk_exclusion_note,
+    Expectation, RecordedRun, Registry, Scenario, describe_skip, exclusion_note, expecting_no_violation, is_plot,
+    only_for_searches, shrunk_exclusion_note,
 };
 use pessimist_trace::{count_of, grouped, hung};
 use serde_json::json;
-use std::cell::LazyCell;
 use std::path::PathBuf;
 
 /// Maximum work to shrink a find. Our choice: a second in Rust, and some seconds in Python. The command `shrink` does more.
@@ -129,7 +128,7 @@ pub fn hunt(invocation: &Invocation, hunt: &Hunt) -> Result<Exit, CliError> {
     let notes = [livelock, excluded, late, hunted.leader_note.clone()];
     let mut notes: Vec<String> = notes.into_iter().flatten().collect();
     if find.is_none() && !hunted.is_interrupted {
-        notes.extend(weak_claims(&scenario, &*runner, &hunted.unchecked));
+        notes.extend(weak_claims(&scenario, &hunted.unchecked));
         notes.extend(hunted.doubts.iter().cloned());
     }
     let broken = Vec::from_iter(find.and_then(|find| find.counterexample.promise));
@@ -217,18 +216,10 @@ fn coverage(hunted: &Hunted) -> Vec<String> {
 }
 
 /// Names the expectations that say less in a hunt than a user may think.
-fn weak_claims(scenario: &Scenario, runner: &dyn Runner, unchecked: &[usize]) -> Vec<String> {
-    let run = LazyCell::new(|| runner.judge(scenario.plan.seed).ok());
-    let note = |Expectation { claim, text, .. }: &Expectation| match claim {
-        _ if hunt::succeeding_calls(claim).is_some() => {
-            Some(format!("{text}: in a hunt, each call only has to end, if only by a refusal or a timeout"))
-        }
-        Claim::Eventually { that: State::Meets(_), after: None, .. }
-            if is_true_from_start(&run.as_ref()?.judge, claim) =>
-        {
-            Some(format!("{text}: {TRUE_FROM_START}"))
-        }
-        _ => None,
+fn weak_claims(scenario: &Scenario, unchecked: &[usize]) -> Vec<String> {
+    let note = |Expectation { claim, text, .. }: &Expectation| {
+        hunt::succeeding_calls(claim)?;
+        Some(format!("{text}: in a hunt, each call only has to end, if only by a refusal or a timeout"))
     };
     let checked = scenario.expect.iter().enumerate().filter(|(index, _)| !unchecked.contains(index));
     checked.filter_map(|(_, expectation)| note(expectation)).collect()
@@ -347,7 +338,8 @@ impl HuntReport<'_> {
             lines.extend(hung(UNJUDGED_HEAD, &reason));
         }
         for index in &self.hunted.unjudged {
-            let reason = match self.hunted.still_waiting.contains(index) {
+            let lacks_evidence = self.hunted.lacks.iter().any(|(other, _)| other == index);
+            let reason = match lacks_evidence || self.hunted.still_waiting.contains(index) {
                 true => self.hunted.describe_unjudged(self.scenario, *index),
                 false => format!("{}: no run gave a verdict; `run` says why", self.scenario.expect[*index].text),
             };

@@ -13,7 +13,7 @@ use crate::progress::Progress;
 use crate::settings::SettingOptions;
 use clap::{Args, ValueEnum};
 use pessimist_check::Ruling;
-use pessimist_condition::{Formula, Problem};
+use pessimist_condition::{Condition, Problem};
 use pessimist_explore::Scorecard;
 use pessimist_explore::proof::{MOST_STATES, Prover, Refusal, Verdict, Work};
 use pessimist_report::proof::ProofReport;
@@ -23,7 +23,7 @@ use std::path::{Path, PathBuf};
 
 pub const AFTER_HELP: &str =
     "If you give no conditions, this proves those in the scenario's field prove.\nIts field explore lists the faults.\n\
-    For the language of conditions, see  pessimist help invariants
+    For the language of conditions, see  pessimist help conditions
 Exit status: 0 if proved, 1 if false or not inductive, 4 if undecided.";
 
 #[derive(Args, Debug)]
@@ -94,7 +94,7 @@ struct Attempt<'a> {
     options: &'a Prove,
     scenario: Scenario,
     prover: Prover,
-    conditions: Vec<Formula>,
+    conditions: Vec<Condition>,
 }
 
 pub fn prove(invocation: &Invocation, options: &Prove) -> Result<Exit, CliError> {
@@ -128,7 +128,7 @@ pub fn prove(invocation: &Invocation, options: &Prove) -> Result<Exit, CliError>
     Ok(exit_after(&Scorecard::from_ruling("the proof", ruling)))
 }
 
-fn conditions(invocation: &Invocation, options: &Prove, scenario: &Scenario) -> Result<Vec<Formula>, CliError> {
+fn conditions(invocation: &Invocation, options: &Prove, scenario: &Scenario) -> Result<Vec<Condition>, CliError> {
     let mut conditions = Vec::new();
     if let Some(path) = &options.file {
         let file = invocation.inputs.read_text(path, "a file of conditions", 1)?;
@@ -151,8 +151,8 @@ fn conditions(invocation: &Invocation, options: &Prove, scenario: &Scenario) -> 
     Ok(conditions)
 }
 
-fn parsed(text: &str, scenario: &Scenario) -> Result<Formula, String> {
-    Formula::parse(text, &scenario.plan.cluster).map_err(|problem| underlined(*problem, text))
+fn parsed(text: &str, scenario: &Scenario) -> Result<Condition, String> {
+    Condition::parse_for_proof(text, &scenario.plan.cluster).map_err(|problem| underlined(*problem, text))
 }
 
 fn underlined(mut problem: Problem, text: &str) -> String {
@@ -163,7 +163,7 @@ fn underlined(mut problem: Problem, text: &str) -> String {
     problem.underlined(text)
 }
 
-fn refused(scenario: &Scenario, conditions: &[Formula], refusal: Refusal) -> CliError {
+fn refused(scenario: &Scenario, conditions: &[Condition], refusal: Refusal) -> CliError {
     match refusal {
         Refusal::Condition(index, problem) => CliError::wrong(underlined(*problem, conditions[index].text())),
         Refusal::Scenario(why) => CliError::wrong(format!("{}: {why}", scenario.name)),
@@ -246,7 +246,7 @@ impl Attempt<'_> {
         let Prove { scenario, variant, file, conditions, add, ask, .. } = self.options;
         let file = file.as_ref().filter(|_| !ask).map(|file| file.display().to_string());
         let mut words: Vec<&str> = match ask {
-            true => self.conditions.iter().map(Formula::text).collect(),
+            true => self.conditions.iter().map(Condition::text).collect(),
             false => conditions.iter().map(String::as_str).collect(),
         };
         words.extend(file.iter().flat_map(|file| ["--file", file]));

@@ -329,7 +329,10 @@ impl SweepReport<'_> {
         let Swept { seeds, events, .. } = *self.swept;
         let failing: Vec<&Failing> = self.swept.failed().collect();
         let stopped = self.swept.stopped().count() as u64;
-        let unjudged = (self.swept.failing.len() - failing.len()) as u64 - stopped;
+        // If all seeds together lack the evidence for a condition, none of them has met it.
+        let has_total_gap = self.swept.gaps().iter().any(|gap| gap.seeds == seeds);
+        let listed_seeds = if has_total_gap { seeds } else { self.swept.failing.len() as u64 };
+        let unjudged = listed_seeds - failing.len() as u64 - stopped;
         let listed = if self.in_file { MAX_LISTED } else { usize::MAX };
         if !self.header.settings().is_empty() {
             print(&plain(&self.header.described()))?;

@@ -2,14 +2,14 @@
 
 use super::{Absence, Asker};
 use crate::conditions::{follow, goes_on};
-use pessimist_condition::{Condition, Followed, Source, Value};
+use pessimist_condition::{Condition, Follower};
 use pessimist_node::{EventId, SimTime};
 use std::sync::Arc;
 
 /// A part of a condition, such as `n2.role`.
 struct Part {
     subject: String,
-    value: Option<Value>,
+    value: Option<String>,
     /// The last event that changed the value.
     changed: Option<EventId>,
 }
@@ -17,21 +17,22 @@ struct Part {
 impl Asker<'_> {
     pub(super) fn condition(&self, condition: &Arc<Condition>) -> Absence {
         let trace = self.trace;
-        let mut followed = Followed::new(trace.cluster(), std::slice::from_ref(condition));
+        let mut follower = Follower::new(trace.cluster(), std::slice::from_ref(condition));
         let mut parts: Vec<Part> = Vec::new();
-        update(&mut parts, followed.values(0, &mut At(SimTime::ZERO)), None);
+        update(&mut parts, follower.values(0, &SimTime::ZERO), None);
         // The last event that could change a value.
         let mut changed = EventId(0);
         let mut true_since = None;
         let mut was_true = None;
         for id in trace.ids().take_while(|id| *id <= self.at) {
-            let mut now = At(trace.record(id).time());
-            if follow(trace, id, &mut followed) || id == self.at {
+            let now = trace.record(id).time();
+            if follow(trace, id, &mut follower) || id == self.at {
                 changed = id;
-                update(&mut parts, followed.values(0, &mut now), Some(id));
+                update(&mut parts, follower.values(0, &now), Some(id));
             }
             if id == self.at || changed >= trace.handler_of(id) && !goes_on(trace, id) {
-                match followed.holds(0, &mut now) {
+                follower.settle(id, &now);
+                match follower.holds(0) {
                     Some(true) => drop(true_since.get_or_insert(changed)),
                     _ => was_true = true_since.take().map(|since| (since, changed)).or(was_true),
                 }
@@ -43,7 +44,7 @@ impl Asker<'_> {
         let mut absence = Absence::default();
         for Part { subject, value, changed } in parts {
             let text = match (value, changed) {
-                (Some(value), _) => value.to_string(),
+                (Some(value), _) => value,
                 (None, Some(event)) => format!("has had no value since {}", trace.clock(event)),
                 (None, None) => "has had no value so far".to_owned(),
             };
@@ -60,7 +61,7 @@ impl Asker<'_> {
 }
 
 /// Stores the values that the parts have after an event, or before the first one.
-fn update(parts: &mut Vec<Part>, values: Vec<(String, Option<Value>)>, event: Option<EventId>) {
+fn update(parts: &mut Vec<Part>, values: Vec<(String, Option<String>)>, event: Option<EventId>) {
     // For `any.role`, the values leave out each node that has none.
     for part in parts.iter_mut().filter(|part| values.iter().all(|(subject, _)| *subject != part.subject)) {
         if part.value.take().is_some() {
@@ -73,13 +74,5 @@ fn update(parts: &mut Vec<Part>, values: Vec<(String, Option<Value>)>, event: Op
             Some(_) => {}
             None => parts.push(Part { changed: event.filter(|_| value.is_some()), subject, value }),
         }
-    }
-}
-
-struct At(SimTime);
-
-impl Source for At {
-    fn time(&self) -> Option<SimTime> {
-        Some(self.0)
     }
 }

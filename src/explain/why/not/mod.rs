@@ -83,7 +83,10 @@ impl Wanted {
             }
             words if words.iter().any(|word| word.contains(['=', '<', '>', '(', '.'])) => {
                 let text = words.join(" ");
-                let condition = condition_in(trace, &text, false).map_err(|problem| problem.underlined(&text))?;
+                let condition = condition_in(trace, &text).map_err(|problem| problem.underlined(&text))?;
+                if let Some(part) = condition.beyond_facts() {
+                    return Err(format!("{part} needs the states of nodes, and here only facts are known"));
+                }
                 Ok(Wanted::Holds(Arc::new(condition)))
             }
             [] => Err(format!("expected a condition that has not occurred\n{ACCEPTED}")),

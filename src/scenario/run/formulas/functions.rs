@@ -1,7 +1,7 @@
 //! Calls the conditions that a protocol states as functions.
 
 use crate::run::runner::{Failure, caught, last_location};
-use pessimist_condition::{Observed, Step};
+use pessimist_condition::{Condition, Evidence, Observed, Step};
 use pessimist_kernel::World;
 use pessimist_node::{ConditionFunction, EventId, FunctionResult, GlobalState, Node};
 use pessimist_trace::{cut, plain};
@@ -26,7 +26,7 @@ pub fn call<N: Node>(condition: &ConditionFunction<N>, state: &GlobalState<'_, N
 /// The results of one function in a run so far.
 #[derive(Clone)]
 pub struct FollowedFunction {
-    pub name: Arc<str>,
+    pub condition: Arc<Condition>,
     /// Whether only the last state counts, so that an error in another one is no mistake.
     pub is_about_the_end: bool,
     /// The moments at which its truth changes.
@@ -37,14 +37,8 @@ pub struct FollowedFunction {
 }
 
 impl FollowedFunction {
-    pub fn new(name: &str) -> Self {
-        FollowedFunction {
-            name: name.into(),
-            is_about_the_end: false,
-            steps: Vec::new(),
-            latest: None,
-            mistake: None,
-        }
+    pub fn new(condition: Arc<Condition>) -> Self {
+        FollowedFunction { condition, is_about_the_end: false, steps: Vec::new(), latest: None, mistake: None }
     }
 
     pub fn look<N: Node>(&mut self, world: &World<N>, config: &N::Config) {
@@ -53,10 +47,10 @@ impl FollowedFunction {
         }
         self.mistake = None;
 
-        let Some(function) = function_called::<N>(config, &self.name) else {
+        let Some(function) = function_called::<N>(config, self.condition.text()) else {
             self.mistake = Some(format!(
                 "expected a comparison, or the name of a function of the protocol, found {:?}",
-                self.name
+                self.condition.text()
             ));
             return;
         };
@@ -87,7 +81,7 @@ impl FollowedFunction {
     pub fn result(&self) -> Observed {
         let steps =
             self.mistake.clone().map_or_else(|| Ok(self.steps.iter().chain(&self.latest).cloned().collect()), Err);
-        Observed { text: self.name.clone(), steps, is_vacuous: false }
+        Observed { condition: self.condition.clone(), steps, evidence: Evidence::default() }
     }
 }
 

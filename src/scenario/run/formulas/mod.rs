@@ -1,4 +1,4 @@
-//! Conditions in the language of invariants, in runs and in searches. They need states and messages, which judges and watchers do not see.
+//! Judges conditions in searches, and those that read states and messages in runs. Judges and watchers see only facts.
 
 mod functions;
 mod names;
@@ -8,4 +8,4 @@ mod space;
 pub use functions::function_called;
 pub use names::NameCheck;
 pub use observer::Observer;
-pub use space::WithFormulas;
+pub use space::WithConditions;

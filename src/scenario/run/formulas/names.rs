@@ -3,7 +3,7 @@
 use crate::nearest;
 use crate::run::model::Model;
 use crate::run::runner::caught;
-use pessimist_condition::{Formula, Vocabulary};
+use pessimist_condition::{Condition, Vocabulary};
 use pessimist_kernel::search::Bounds;
 use pessimist_kernel::{Parts, Plan};
 use pessimist_node::{Cluster, Node, SortedSet};
@@ -26,21 +26,21 @@ impl NameCheck {
         NameCheck { kinds, only_fields: false, examples: Arc::default() }
     }
 
-    /// Describes a part of the formula that fits neither what was `seen`, nor other states that the nodes can have.
+    /// Describes a part of the condition that fits neither what was `seen`, nor other states that the nodes can have.
     pub fn mistake<N: Node>(
         &self,
-        formula: &Formula,
+        condition: &Condition,
         seen: &Vocabulary,
         plan: &Plan,
         config: &N::Config,
     ) -> Option<String> {
         // Only programs print, and they mark all their sets.
         let hides_sets = !N::prints_notes(config);
-        seen.check(formula, &plan.cluster, &self.kinds, hides_sets).err()?;
+        seen.check(condition, &plan.cluster, &self.kinds, hides_sets).err()?;
         let mut all = seen.clone();
         all.add_all(self.examples::<N>(plan, config));
-        let problem = all.check(formula, &plan.cluster, &self.kinds, hides_sets).err()?;
-        if self.only_fields && !formula.text()[..problem.span.start].ends_with('.') {
+        let problem = all.check(condition, &plan.cluster, &self.kinds, hides_sets).err()?;
+        if self.only_fields && !condition.text()[..problem.span.start].ends_with('.') {
             return None;
         }
         let Some((name, known)) = &problem.unknown else {
@@ -51,14 +51,25 @@ impl NameCheck {
             None => format!("found: {}", problem.accepted),
         };
         // Kinds of messages and words stand without a dot.
-        let is_field = formula.text().contains(&format!(".{name}"));
+        let is_field = condition.text().contains(&format!(".{name}"));
         let cure = if is_field { ". A method or a @property is no field: store its value" } else { "" };
         Some(format!("{} in the states that were seen; {hint}{cure}", problem.message))
     }
 
-    /// Returns whether the formula fits the states that the nodes can have.
-    pub fn fits<N: Node>(&self, formula: &Formula, plan: &Plan, config: &N::Config) -> bool {
-        self.examples::<N>(plan, config).check(formula, &plan.cluster, &self.kinds, false).is_ok()
+    /// Returns a condition in the form that a search needs. Facts about single nodes become a part of each state of the search, and so
+    /// multiply the states. They are left out if the nodes' own fields say everything.
+    pub fn for_search<N: Node>(&self, condition: &Arc<Condition>, plan: &Plan, config: &N::Config) -> Arc<Condition> {
+        if !condition.has_node_facts() {
+            return condition.clone();
+        }
+
+        let by_fields = condition.without_node_facts();
+        let Err(problem) = self.examples::<N>(plan, config).check(&by_fields, &plan.cluster, &self.kinds, false)
+        else {
+            return Arc::new(by_fields);
+        };
+        let lacks_field = condition.text()[..problem.span.start].ends_with('.');
+        condition.with_declared_roles().filter(|_| !lacks_field).map_or_else(|| condition.clone(), Arc::new)
     }
 
     fn examples<N: Node>(&self, plan: &Plan, config: &N::Config) -> &Vocabulary {

@@ -1,14 +1,13 @@
-//! Judges formulas in each state of a search.
+//! Judges conditions in each state of a search.
 
 use super::NameCheck;
 use super::functions::{call, function_called};
-use crate::Exploration;
 use crate::run::states::{message, node_state};
-use pessimist_check::watch::{GoalCondition, Wanted, Watch, judged_condition};
-use pessimist_condition::{Condition, Data, Formula, Message, Vocabulary, World};
+use pessimist_check::watch::Watch;
+use pessimist_condition::{Condition, Data, Demand, Evidence, Message, Need, Vocabulary};
 use pessimist_kernel::search::{Action, Arrivals, Desk, Flaw, Machines, Print, Renumber, Space, Successors};
 use pessimist_kernel::{Contents, Plan, Schedule};
-use pessimist_node::{FunctionResult, GlobalState, Node, SortedMap};
+use pessimist_node::{EventId, FunctionResult, GlobalState, Node, SortedMap, SortedSet};
 use pessimist_trace::Selection;
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 
@@ -16,17 +15,19 @@ use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 const REMEMBERED: usize = 1 << 16;
 
 /// A space that also sets the mark of each invariant that is false in a state, and of each goal that is true in it.
-pub struct WithFormulas<N: Node> {
+pub struct WithConditions<N: Node> {
     space: Machines<N, Watch>,
     plan: Plan,
     config: N::Config,
-    formulas: Vec<(u32, Formula)>,
-    goals: Vec<(u32, Formula)>,
-    /// The mark that a formula has an instance, with its premise if it has one.
-    premises: Vec<(u32, Option<Formula>)>,
+    /// The invariants and then the goals, each with its mark.
+    conditions: Vec<(u32, Arc<Condition>)>,
+    invariants: usize,
+    reads_states: bool,
     sees_messages: bool,
     names: NameCheck,
     vocabulary: Mutex<Vocabulary>,
+    /// The evidence for each condition in all states so far.
+    evidence: Mutex<Vec<Evidence>>,
     /// The first error that a function has raised.
     mistake: OnceLock<String>,
 }
@@ -37,6 +38,9 @@ struct Own {
     machines: SortedMap<(usize, u32), Data>,
     messages: SortedMap<u32, Message>,
     marks: SortedMap<Print, u64>,
+    /// The watchers whose facts the vocabulary has seen.
+    watchers: SortedSet<u32>,
+    evidence: Vec<Evidence>,
 }
 
 const FOREIGN: &str = "the desk belongs to this space";
@@ -49,52 +53,53 @@ fn inner(desk: &Desk) -> &Desk {
     &desk.downcast_ref::<Own>().expect(FOREIGN).desk
 }
 
-fn looks_at_messages<N: Node>(formula: &Formula, config: &N::Config) -> bool {
-    match formula.is_function() {
-        true => function_called::<N>(config, formula.text()).is_some_and(|function| function.reads_messages),
-        false => !formula.kinds().is_empty(),
+fn looks_at_messages<N: Node>(condition: &Condition, config: &N::Config) -> bool {
+    match condition.is_function() {
+        true => function_called::<N>(config, condition.text()).is_some_and(|function| function.reads_messages),
+        false => !condition.kinds().is_empty(),
     }
 }
 
-impl<N: Node> WithFormulas<N> {
-    /// Returns the space itself if none of the invariants and goals is a formula.
+impl<N: Node> WithConditions<N> {
+    /// Returns the space itself if there are no conditions. The first `invariants` of them must never be false, and the others are goals.
     pub fn around(
         mut space: Machines<N, Watch>,
-        (wanted, invariants, goals): (&Wanted, &[Arc<Condition>], &[GoalCondition]),
+        conditions: Vec<(u32, Arc<Condition>)>,
+        invariants: usize,
         (plan, config): (&Plan, &N::Config),
         names: &NameCheck,
     ) -> Box<dyn Space> {
-        let marked = |(index, condition): (usize, &Arc<Condition>)| {
-            Some((Exploration::invariant(index), condition.formula()?.clone()))
-        };
-        let formulas: Vec<_> = invariants.iter().enumerate().filter_map(marked).collect();
-        let goals: Vec<_> = goals.iter().filter_map(|(mark, goal)| Some((*mark, goal.formula()?.clone()))).collect();
-        if formulas.is_empty() && goals.is_empty() {
+        if conditions.is_empty() {
             return Box::new(space);
         }
 
-        let sees_messages = formulas.iter().chain(&goals).any(|(_, formula)| looks_at_messages::<N>(formula, config));
+        let sees_messages = conditions.iter().any(|(_, condition)| looks_at_messages::<N>(condition, config));
         if sees_messages {
             space.take_every_arrival();
         }
-
-        let premise = |(index, condition): (usize, &Arc<Condition>)| {
-            Some((judged_condition(wanted, invariants.len(), index)?, condition.formula()?.premise()))
-        };
-        let premises = invariants.iter().enumerate().filter_map(premise).collect();
-        let (plan, config, names) = (plan.clone(), config.clone(), names.clone());
-        Box::new(WithFormulas {
+        Box::new(WithConditions {
             space,
-            plan,
-            config,
-            formulas,
-            goals,
-            premises,
+            plan: plan.clone(),
+            config: config.clone(),
+            reads_states: conditions.iter().any(|(_, condition)| condition.reads_states()),
+            evidence: Mutex::new(conditions.iter().map(|(_, condition)| Evidence::new(condition)).collect()),
+            conditions,
+            invariants,
             sees_messages,
-            names,
+            names: names.clone(),
             vocabulary: Mutex::default(),
             mistake: OnceLock::new(),
         })
+    }
+
+    fn evidence(&self) -> MutexGuard<'_, Vec<Evidence>> {
+        self.evidence.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Returns the most serious need of a condition that no state has met.
+    fn unmet_need(&self, index: usize) -> Option<Need> {
+        let needs = self.evidence()[index].needs(&self.conditions[index].1, EventId(0));
+        needs.into_iter().find(|need| !need.is_met && need.demand != Demand::Remark)
     }
 
     fn vocabulary(&self) -> MutexGuard<'_, Vocabulary> {
@@ -117,10 +122,53 @@ impl<N: Node> WithFormulas<N> {
     }
 
     fn marks(&self, own: &mut Own, state: &[u32], print: Print) -> u64 {
-        if let Some(marks) = own.marks.get(&print) {
+        let contents = Contents::new(&self.space, &mut own.desk);
+        let (number, watch) = contents.watcher(state);
+        // Far fewer states differ in their facts than in their nodes.
+        let key = if self.reads_states { print } else { number.into() };
+        if let Some(marks) = own.marks.get(&key) {
             return *marks;
         }
-        let (contents, cluster) = (Contents::new(&self.space, &mut own.desk), &self.plan.cluster);
+
+        let known = watch.known().expect("the watch has these conditions");
+        let (nodes, messages) = self.convert(&contents, state, &mut own.machines, &mut own.messages);
+        let evidence_before = own.evidence.clone();
+        let mut marks = 0;
+        for (index, (mark, condition)) in self.conditions.iter().enumerate() {
+            let holds = match condition.is_function() {
+                true => Some(self.function_holds(condition.text(), &contents, state)),
+                false => own.evidence[index].judge(condition, &mut known.world(condition, &nodes, &messages), known),
+            };
+            let is_goal = index >= self.invariants;
+            marks |= u64::from(holds == Some(is_goal)) << mark;
+        }
+        if own.evidence != evidence_before {
+            self.evidence().iter_mut().zip(&own.evidence).for_each(|(all, own)| all.join(own));
+        }
+        if known.has_node_facts() && own.watchers.insert(number) {
+            self.plan.cluster.ids().for_each(|node| self.vocabulary().add_declared(node, known));
+        }
+
+        if own.marks.len() == REMEMBERED {
+            own.marks.clear();
+        }
+        own.marks.insert(key, marks);
+        marks
+    }
+
+    /// Returns the nodes and the messages of a state, as far as conditions read them. The maps have those that were converted before.
+    fn convert(
+        &self,
+        contents: &Contents<'_, N, Watch>,
+        state: &[u32],
+        known_nodes: &mut SortedMap<(usize, u32), Data>,
+        known_messages: &mut SortedMap<u32, Message>,
+    ) -> (Vec<Data>, Vec<Message>) {
+        let cluster = &self.plan.cluster;
+        if !self.reads_states {
+            return (vec![Data::None; cluster.len()], Vec::new());
+        }
+
         let (machines, messages) = contents.numbers(state);
         let nodes = cluster.ids().zip(machines).map(|(node, number)| {
             let convert = || {
@@ -130,38 +178,22 @@ impl<N: Node> WithFormulas<N> {
                 self.vocabulary().add_state(node, &record);
                 record
             };
-            own.machines.entry((node.index(), *number)).or_insert_with(convert).clone()
+            known_nodes.entry((node.index(), *number)).or_insert_with(convert).clone()
         });
-        let messages = messages.into_iter().map(|number| {
+        let messages = messages.into_iter().filter(|_| self.sees_messages).map(|number| {
             let convert = || {
                 let (from, to, msg) = contents.message(number);
                 let message = message::<N>(from, to, msg, cluster);
                 self.vocabulary().add_message(&message);
                 message
             };
-            own.messages.entry(number).or_insert_with(convert).clone()
+            known_messages.entry(number).or_insert_with(convert).clone()
         });
-        let mut world = World::from_state(cluster, &nodes.collect::<Vec<_>>(), &messages.collect::<Vec<_>>());
-        let mut holds = |formula: &Formula| match formula.is_function() {
-            true => self.function_holds(formula.text(), &contents, state),
-            false => formula.holds(&mut world),
-        };
-
-        let broken = self.formulas.iter().filter(|(_, formula)| !holds(formula));
-        let marks = broken.fold(0, |marks, (mark, _)| marks | 1 << mark);
-        let met = self.premises.iter().filter(|(_, premise)| premise.as_ref().is_none_or(&mut holds));
-        let marks = met.fold(marks, |marks, (mark, _)| marks | 1 << mark);
-        let reached = self.goals.iter().filter(|(_, goal)| holds(goal));
-        let marks = reached.fold(marks, |marks, (mark, _)| marks | 1 << mark);
-        if own.marks.len() == REMEMBERED {
-            own.marks.clear();
-        }
-        own.marks.insert(print, marks);
-        marks
+        (nodes.collect(), messages.collect())
     }
 }
 
-impl<N: Node> Space for WithFormulas<N> {
+impl<N: Node> Space for WithConditions<N> {
     fn start(&self) -> (Vec<u32>, Print, u64) {
         let (state, print, marks) = self.space.start();
         let mut desk = self.desk();
@@ -194,8 +226,14 @@ impl<N: Node> Space for WithFormulas<N> {
     }
 
     fn desk(&self) -> Desk {
-        let desk = self.space.desk();
-        Box::new(Own { desk, machines: SortedMap::new(), messages: SortedMap::new(), marks: SortedMap::new() })
+        Box::new(Own {
+            desk: self.space.desk(),
+            machines: SortedMap::new(),
+            messages: SortedMap::new(),
+            marks: SortedMap::new(),
+            watchers: SortedSet::new(),
+            evidence: self.evidence().clone(),
+        })
     }
 
     fn expand(&self, desk: &mut Desk, state: &[u32], arrivals: Arrivals, next: &mut Successors) {
@@ -243,9 +281,15 @@ impl<N: Node> Space for WithFormulas<N> {
         if let Some(mistake) = self.mistake.get() {
             return Some(mistake.clone());
         }
-        self.formulas.iter().chain(&self.goals).find_map(|(_, formula)| {
-            let mistake = self.names.mistake::<N>(formula, &self.vocabulary(), &self.plan, &self.config)?;
-            Some(format!("{}: {mistake}", formula.text()))
+        self.conditions.iter().enumerate().find_map(|(index, (_, condition))| {
+            let wrong_type =
+                self.unmet_need(index).filter(|need| need.demand == Demand::Always).map(|need| need.lack);
+            let mistake = self.names.mistake::<N>(condition, &self.vocabulary(), &self.plan, &self.config);
+            Some(format!("{condition}: {}", mistake.or(wrong_type)?))
         })
+    }
+
+    fn unjudged_invariants(&self) -> Vec<(usize, String)> {
+        (0..self.invariants).filter_map(|index| Some((index, self.unmet_need(index)?.lack))).collect()
     }
 }

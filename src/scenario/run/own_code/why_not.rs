@@ -5,10 +5,11 @@ use super::lines::{line_in, names_source_file, why_not_line};
 use super::writes::field_history;
 use crate::run::session::Session;
 use crate::run::stalls::{Locator, add_code_and_timers};
-use pessimist_condition::Condition;
-use pessimist_explain::{Wanted, why_not, why_not_lines};
+use pessimist_condition::{Condition, Demand, Step};
+use pessimist_explain::{Wanted, condition_in, observe_facts, why_not, why_not_lines};
 use pessimist_node::{EventId, NodeId, SourceLine};
 use pessimist_trace::{Trace, hung_as_written, plain};
+use std::sync::Arc;
 
 /// Maximum number of fields whose writes an answer shows, and of rows for all of them: our choice, about one screen.
 const MOST_FIELDS: usize = 10;
@@ -32,8 +33,8 @@ pub struct WhyNotAnswer {
 pub enum Missing {
     /// A line did not run, on this node or on any.
     Line(SourceLine, Option<NodeId>),
-    /// A formula about the fields of states is false.
-    Formula(Box<Condition>),
+    /// A condition that only states can show is not true.
+    Condition(Arc<Condition>),
     Fact(Wanted),
 }
 
@@ -55,24 +56,17 @@ impl Missing {
             return Err(format!("expected a file and one line, such as main.py:88, found {text:?}"));
         }
 
-        let formula =
-            Condition::parse_as_formula(&text, cluster).ok().filter(|it| !it.named_fields(cluster).is_empty());
-        match (Wanted::parse_at(words, trace, at), formula) {
-            (Ok(wanted), _) => Ok(Missing::Fact(wanted)),
-            (Err(_), Some(formula)) => Ok(Missing::Formula(Box::new(formula))),
-            (Err(_), None) if text.contains('[') => Err(
-                "a condition cannot have [..]. To see the values of an item, ask  why  about it, as in s2.chosen[5]"
-                    .to_owned(),
-            ),
-            (Err(why), None) => Err(why),
-        }
+        Wanted::parse_at(words, trace, at).map(Missing::Fact).or_else(|why| {
+            let condition = condition_in(trace, &text).ok().filter(|condition| !condition.is_function());
+            Ok(Missing::Condition(Arc::new(condition.ok_or(why)?)))
+        })
     }
 
     /// Answers the question at the event `at`.
     pub fn answer(&self, session: &mut dyn Session, at: EventId) -> Result<WhyNotAnswer, String> {
         match self {
             Missing::Line(line, node) => why_not_line(session, line, *node, at).map_err(|why| why.to_string()),
-            Missing::Formula(condition) => why_not_formula(session, condition, at),
+            Missing::Condition(condition) => why_not_in_states(session, condition, at),
             Missing::Fact(wanted) => {
                 let by_facts = why_not_fact(session, wanted, at);
                 Ok(by_own_fields(session, wanted, &by_facts, at).unwrap_or(by_facts))
@@ -81,7 +75,7 @@ impl Missing {
     }
 }
 
-/// Answers a question about roles and terms from the fields of states, as a scenario judges it. `None` if the facts say the same, and more.
+/// Answers a question about single nodes from the fields of states, as a scenario judges it. `None` if the facts say the same, and more.
 fn by_own_fields(
     session: &mut dyn Session,
     wanted: &Wanted,
@@ -89,15 +83,18 @@ fn by_own_fields(
     at: EventId,
 ) -> Option<WhyNotAnswer> {
     let Wanted::Holds(condition) = wanted else { return None };
-    let condition = Condition::clone(condition).also_as_formula(session.trace().cluster());
-    let changes = session.observe(condition.formula()?)?.steps.ok()?;
+    if !condition.reads_states() {
+        return None;
+    }
+    let changes = session.observe(condition)?.steps.ok()?;
     let was_true = changes.iter().any(|change| change.event <= at && change.holds == Some(true));
 
     let has_terms = session.trace().facts().any(|(.., fact)| fact.term().is_some());
-    if has_terms && was_true == by_facts.happened.is_some() {
+    let needs_terms = condition.named_fields().iter().any(|(_, name)| name == "role" || name == "term");
+    if (has_terms || !needs_terms) && was_true == by_facts.happened.is_some() {
         return None;
     }
-    why_not_formula(session, &condition, at).ok()
+    why_not_in_states(session, condition, at).ok()
 }
 
 fn why_not_fact(session: &mut dyn Session, wanted: &Wanted, at: EventId) -> WhyNotAnswer {
@@ -115,11 +112,30 @@ fn why_not_fact(session: &mut dyn Session, wanted: &Wanted, at: EventId) -> WhyN
     answer
 }
 
-/// Says whether a formula has been true up to the event `at`, and shows the last writes of its fields.
-fn why_not_formula(session: &mut dyn Session, condition: &Condition, at: EventId) -> Result<WhyNotAnswer, String> {
-    let observed = condition.formula().and_then(|formula| session.observe(formula));
-    let mut changes = observed.ok_or("this condition needs the states of nodes, and this trace has none")?.steps?;
+/// Returns the moments at which a condition becomes true, false or unknown, each with the first event of its step. Fails if the
+/// condition has a mistake, or needs states that are not known.
+pub fn condition_steps(session: &mut dyn Session, condition: &Arc<Condition>) -> Result<Vec<Step>, String> {
+    let with_states = if condition.reads_states() { session.observe(condition) } else { None };
+    let observed = match (with_states, condition.beyond_facts()) {
+        (Some(observed), _) => observed,
+        (None, Some(part)) => return Err(format!("{part} needs the states of nodes, and this trace has none")),
+        (None, None) => observe_facts(session.trace(), condition).ok_or("this trace has no events")?,
+    };
+
+    let mistake = observed.needs(EventId(0)).into_iter().find(|need| !need.is_met && need.demand == Demand::Always);
+    let steps = observed.steps?;
+    mistake.map_or(Ok(steps), |need| Err(need.lack))
+}
+
+/// Says whether a condition has been true up to the event `at`, and shows the last writes of its fields.
+fn why_not_in_states(
+    session: &mut dyn Session,
+    condition: &Arc<Condition>,
+    at: EventId,
+) -> Result<WhyNotAnswer, String> {
+    let mut changes = condition_steps(session, condition)?;
     changes.retain(|change| change.event <= at);
+    let last_values = changes.last().filter(|last| last.holds != Some(true) && !last.values.is_empty()).cloned();
     changes.dedup_by_key(|change| change.holds == Some(true));
 
     let trace = session.trace();
@@ -135,13 +151,16 @@ fn why_not_formula(session: &mut dyn Session, condition: &Condition, at: EventId
     let mut answer = WhyNotAnswer::default();
     answer.lines.extend(hung_as_written("WHY NOT  ", &format!("{}, at {}", plain(condition.text()), moment(at))));
     answer.lines.push(format!("  {history}"));
+    if let Some(Step { event, values, .. }) = last_values {
+        answer.lines.extend(hung_as_written("  ", &format!("at {}: {}", moment(event), plain(&values))));
+    }
     add_last_writes(session, condition, at, &mut answer);
     Ok(answer)
 }
 
 /// Adds the last writes of the fields that a condition names, if states have them.
 fn add_last_writes(session: &mut dyn Session, condition: &Condition, at: EventId, answer: &mut WhyNotAnswer) {
-    let named = condition.named_fields(session.trace().cluster());
+    let named = condition.named_fields();
     let fields = named.into_iter().map(|(node, name)| Field { node, path: vec![Selector::Name(name)] });
     let histories: Vec<_> =
         fields.filter_map(|field| field_history(session, &field, at).ok()).take(MOST_FIELDS).collect();

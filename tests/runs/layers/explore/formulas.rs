@@ -145,10 +145,11 @@ fn a_term_means_the_same_with_and_without_a_quantifier() {
 #[ignore = "slow"]
 fn a_condition_without_an_instance_says_so() {
     let cases = [
-        ("each Vote m: if m.term = 77 then m.to.term = 99", "its premise was never true", true),
-        ("if n1.term = 77 then n2.term = 99", "its premise was never true", true),
+        ("each Vote m: if m.term = 77 then m.to.term = 99", "its premise `m.term = 77` was never true", true),
+        ("if n1.term = 77 then n2.term = 99", "its premise `n1.term = 77` was never true", true),
         ("each Vote m: if m.term = 1 then m.to.term >= 1", "on", false),
-        ("count('misspelt') <= 1", "no note has 'misspelt'", false),
+        ("count('misspelt') = 0", "no note has 'misspelt'", false),
+        ("count('misspelt') <= 1", "write  = 0", true),
     ];
     for (condition, end, is_unjudged) in cases {
         let scenario = expecting("election", None, &format!("Always({condition:?})"));

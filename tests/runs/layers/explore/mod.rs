@@ -2,6 +2,7 @@
 
 mod conditions;
 mod ends;
+mod evidence;
 mod flaws;
 mod formulas;
 mod manners;

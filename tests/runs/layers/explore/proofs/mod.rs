@@ -15,7 +15,7 @@ use brute_force::{Answer, BruteForce, Model};
 use election::Election;
 use paxos::Paxos;
 use pessimist::scenario::{Registry, Scenario, library};
-use pessimist_condition::Formula;
+use pessimist_condition::Condition;
 use pessimist_explore::proof::{Failure, MOST_STATES, Prover, Verdict};
 use pessimist_scenario::invariant;
 
@@ -29,9 +29,9 @@ fn resized(name: &str, changes: &[(&str, &str)]) -> Scenario {
     Scenario::parse(name, &text, None).unwrap_or_else(|mistake| panic!("{mistake}"))
 }
 
-fn answer(prover: &mut Prover, conditions: &[Formula], subset: usize) -> Answer {
+fn answer(prover: &mut Prover, conditions: &[Condition], subset: usize) -> Answer {
     let chosen: Vec<usize> = (0..conditions.len()).filter(|index| subset >> index & 1 == 1).collect();
-    let formulas: Vec<Formula> = chosen.iter().map(|index| conditions[*index].clone()).collect();
+    let formulas: Vec<Condition> = chosen.iter().map(|index| conditions[*index].clone()).collect();
     match prover.prove(&formulas).expect("the conditions have no mistake") {
         Verdict::Proved => Answer::Proved(prover.effort().node_states, prover.effort().messages),
         Verdict::False(refutation) => Answer::False(refutation.steps.len()),
@@ -53,7 +53,9 @@ fn compare(scenario: &Scenario, model: &impl Model, more: &[&str], stride: usize
     let mut prover = prover.with_most_trials(0);
     let mut conditions = invariant(scenario).to_vec();
     let whole = (1 << conditions.len()) - 1;
-    conditions.extend(more.iter().map(|text| Formula::parse(text, &scenario.plan.cluster).expect("a condition")));
+    conditions.extend(
+        more.iter().map(|text| Condition::parse_for_proof(text, &scenario.plan.cluster).expect("a condition")),
+    );
     assert_eq!(conditions.len(), model.conditions(&model.start(), &[]).len(), "the model has the same conditions");
 
     let mut brute_force = BruteForce::new(model);

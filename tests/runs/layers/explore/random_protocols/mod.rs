@@ -9,7 +9,7 @@ mod protocol;
 use super::ALL;
 use case::{Case, Messages, Nodes};
 use pessimist::scenario::{Registry, Scenario};
-use pessimist_condition::Formula;
+use pessimist_condition::Condition;
 use pessimist_explore::proof::{Prover, Verdict};
 use pessimist_explore::{
     Ended, Limits, Marks, Options, Report, SearchStrategy, Searched, failed_claim, marks_in, search,
@@ -217,7 +217,8 @@ fn a_condition_that_a_run_breaks_is_neither_held_nor_proved() {
 
             let runner = registry().prepare(&scenario).unwrap();
             let mut prover = Prover::new(&scenario, runner.as_ref(), 300).unwrap().with_most_trials(0);
-            let verdict = prover.prove(&[Formula::parse(&condition, &scenario.plan.cluster).unwrap()]).unwrap();
+            let verdict =
+                prover.prove(&[Condition::parse_for_proof(&condition, &scenario.plan.cluster).unwrap()]).unwrap();
             assert_ne!(verdict, Verdict::Proved, "seed {seed}: {condition}");
             refuted += usize::from(matches!(verdict, Verdict::False(_)));
         }

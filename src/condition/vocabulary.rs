@@ -1,7 +1,7 @@
-//! Examples of states and messages, against which the names and types in a formula are checked.
+//! Examples of states and messages, against which the names and types in a condition are checked.
 
-use super::{Data, Formula, Message, Possible, Truth, World};
-use crate::Problem;
+use crate::check::Check;
+use crate::{Condition, Data, Known, Message, Possible, Problem, Truth, World};
 use pessimist_node::{Cluster, NodeId, SortedSet, digest};
 use std::mem::discriminant;
 
@@ -15,6 +15,8 @@ pub struct Vocabulary {
     paths: SortedSet<u64>,
     states: Vec<(NodeId, Data)>,
     messages: Vec<Message>,
+    /// The names for which facts have shown a value at some node.
+    declared: SortedSet<String>,
 }
 
 impl Vocabulary {
@@ -30,15 +32,24 @@ impl Vocabulary {
         }
     }
 
+    /// Adds the names for which facts show a value at a node.
+    pub fn add_declared(&mut self, node: NodeId, known: &Known) {
+        for name in known.names_at(node) {
+            if !self.declared.contains(name) {
+                self.declared.insert(name.to_owned());
+            }
+        }
+    }
+
     pub fn add_all(&mut self, other: &Vocabulary) {
         other.states.iter().for_each(|(node, state)| self.add_state(*node, state));
         other.messages.iter().for_each(|message| self.add_message(message));
     }
 
-    /// Rejects a formula that does not fit the examples. `kinds` are the protocol's kinds of messages. With `hides_sets`, a list can be a set in disguise.
+    /// Rejects a condition that does not fit the examples. `kinds` are the protocol's kinds of messages. With `hides_sets`, a list can be a set in disguise.
     pub fn check(
         &self,
-        formula: &Formula,
+        condition: &Condition,
         cluster: &Cluster,
         kinds: &[&str],
         hides_sets: bool,
@@ -47,18 +58,21 @@ impl Vocabulary {
         for (node, state) in &self.states {
             nodes[node.index()].push((Truth::TRUE, state.clone()));
         }
-        let possible = |message| Possible { message, is_on_its_way: Truth::TRUE, was_sent: Truth::TRUE };
-        let world = World::new(cluster, nodes, self.messages.iter().cloned().map(possible).collect());
-        formula.check_with(&world, kinds, hides_sets)?;
-        formula.check_messages_exist(&world)
+        let world = World::new(cluster, nodes, self.messages.iter().cloned().map(Possible::in_flight).collect());
+        Check { hides_sets, declared: &self.declared, ..Check::new(condition, &world, kinds) }.run()?;
+        condition.check_messages_exist(&world)
     }
 
     /// Returns whether a value has something new below this path.
     fn learn(&mut self, path: u64, value: &Data) -> bool {
         let path = match value {
-            Data::Number(_) | Data::List(_) | Data::Set(_) | Data::Map(_) | Data::LeftOut(_) => {
-                digest(&(path, discriminant(value)))
-            }
+            Data::Number(_)
+            | Data::Time(_)
+            | Data::Stored(_)
+            | Data::List(_)
+            | Data::Set(_)
+            | Data::Map(_)
+            | Data::LeftOut(_) => digest(&(path, discriminant(value))),
             Data::Word(word) | Data::Record(word, _) => digest(&(path, word)),
             Data::None | Data::Node(_) | Data::Unquoted(_) => digest(&(path, value)),
         };

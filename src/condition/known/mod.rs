@@ -3,18 +3,25 @@
 //! In a search, this part belongs to each state. So a search with conditions has more states, and cannot use reductions by symmetry or by
 //! order.
 
-use super::{Attribute, Condition, Facts, Subject, Summary, Value};
-use crate::follow::Apart;
-use crate::types::ROLES;
+use crate::syntax::Roles;
+use crate::{Condition, Data, Message, World};
 use pessimist_node::{
-    Badge, Cluster, Datum, Fact, Fault, Key, NodeId, Op, Operation, OperationId, Outcome, SimTime, SortedMap,
-    SortedSet, Step, Transaction, digest, group_indexes, read_keys,
+    Badge, Cluster, Datum, Fact, FactKind, Fault, Key, NodeId, Op, Operation, OperationId, Outcome, SimTime,
+    SortedMap, SortedSet, Step, Transaction, digest, group_indexes, read_keys,
 };
 use serde::Serialize;
+use std::hash::{Hash, Hasher};
+use std::ops::Deref;
 use std::sync::Arc;
 
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+mod subjects;
+
+pub(crate) use subjects::{Facts, NodeFact, ROLES, Subject, Summary};
+
+#[derive(Debug)]
 struct Needed {
+    cluster: Cluster,
+    node_facts: Vec<NodeFact>,
     keys: SortedSet<Key>,
     /// The keys whose values in answers matter.
     reads: SortedSet<Key>,
@@ -31,7 +38,7 @@ struct Needed {
 /// An operation in a replicated log takes effect once, when the first node applies it or knows that its transaction is committed. A server
 /// without such a log can carry out a repeated request again. For stores that declare values instead, the newest value of a key is the last
 /// that was new to all nodes.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Known {
     #[serde(skip)]
     needed: Apart<Arc<Needed>>,
@@ -82,35 +89,85 @@ enum Sum {
     Each(SortedMap<u64, u64>),
 }
 
-impl Known {
-    pub fn new(cluster: &Cluster, conditions: &[Arc<Condition>]) -> Self {
-        let mut needed = Needed::default();
-        let changes = |condition: &Arc<Condition>| -> Vec<Subject> {
-            let within = condition.subjects().into_iter().cloned();
-            within.chain(condition.changes.iter().map(|change| change.1.clone())).collect()
-        };
-        for subject in conditions.iter().flat_map(changes) {
-            let subject = if let Subject::Length(list) = subject { *list } else { subject };
+impl Needed {
+    fn new(cluster: &Cluster, conditions: &[Arc<Condition>]) -> Needed {
+        let (mut keys, mut reads) = (SortedSet::new(), SortedSet::new());
+        let mut facts = Vec::new();
+        for (subject, _) in conditions.iter().flat_map(|condition| &condition.subjects) {
             match subject {
-                Subject::Key(key) => drop(needed.keys.insert(key)),
-                Subject::Read(key) => drop(needed.reads.insert(key)),
-                Subject::Of(_, Attribute::Key(key)) => {
-                    needed.has_copies = true;
-                    needed.keys.insert(key);
-                }
-                Subject::Of(_, Attribute::Field(_)) => needed.has_roles = true,
-                Subject::Facts(facts) if !needed.facts.contains(&facts) => needed.facts.push(facts),
-                _ => {}
+                Subject::Key(key) => drop(keys.insert(key.clone())),
+                Subject::Read(key) => drop(reads.insert(key.clone())),
+                Subject::Facts(own) => facts.push(own.clone()),
+                Subject::Time | Subject::Measure(_) => {}
             }
         }
-        needed.groups = group_indexes(cluster);
-        let sum = |facts: &Facts| match facts.summary {
-            Summary::Count => Sum::Count(0),
-            Summary::Nodes => Sum::Nodes(SortedSet::new()),
-            Summary::First | Summary::Last => Sum::Time(None),
-            Summary::Most => Sum::Each(SortedMap::new()),
-        };
-        Known { facts: needed.facts.iter().map(sum).collect(), needed: Apart(Arc::new(needed)), ..Known::default() }
+
+        // To count the facts of one node, it matters whether any node declares such facts.
+        facts.extend(
+            facts.clone().iter().filter(|it| it.by.is_some() && !it.summary.is_time()).map(Facts::of_all_nodes),
+        );
+        let facts = distinct(facts);
+
+        let node_facts = distinct(conditions.iter().flat_map(|condition| condition.node_facts.clone()).collect());
+        keys.extend(node_facts.iter().filter_map(NodeFact::key).cloned());
+        Needed {
+            cluster: cluster.clone(),
+            keys,
+            reads,
+            has_copies: node_facts.iter().any(|fact| fact.key().is_some()),
+            has_roles: node_facts.iter().any(|fact| fact.key().is_none()),
+            node_facts,
+            facts,
+            groups: group_indexes(cluster),
+        }
+    }
+}
+
+fn distinct<T: PartialEq>(items: Vec<T>) -> Vec<T> {
+    let mut distinct = Vec::new();
+    for item in items {
+        if !distinct.contains(&item) {
+            distinct.push(item);
+        }
+    }
+    distinct
+}
+
+impl Known {
+    pub fn new(cluster: &Cluster, conditions: &[Arc<Condition>]) -> Self {
+        let needed = Needed::new(cluster, conditions);
+        Known {
+            facts: needed.facts.iter().map(|facts| Sum::new(facts.summary)).collect(),
+            needed: Apart(Arc::new(needed)),
+            operations: SortedMap::new(),
+            reading: SortedMap::new(),
+            answer: SortedMap::new(),
+            replicated: SortedSet::new(),
+            done: SortedSet::new(),
+            aborted: SortedSet::new(),
+            disputed: SortedMap::new(),
+            removable: SortedSet::new(),
+            values: SortedMap::new(),
+            stored: SortedMap::new(),
+            logged: SortedMap::new(),
+            applied: SortedMap::new(),
+            roles: SortedMap::new(),
+        }
+    }
+
+    /// Returns whether a note can change the value of a condition.
+    pub fn counts_note(&self, note: &str) -> bool {
+        let mut notes = self.needed.facts.iter().filter(|facts| facts.kind == FactKind::Note);
+        notes.any(|facts| facts.words.as_deref().is_none_or(|words| note.contains(words)))
+    }
+
+    /// Returns whether a condition needs the roles and terms that nodes show.
+    pub fn needs_badges(&self) -> bool {
+        self.needed.has_roles
+    }
+
+    pub fn has_node_facts(&self) -> bool {
+        !self.needed.node_facts.is_empty()
     }
 
     pub fn boot(&mut self, node: NodeId) {
@@ -127,14 +184,18 @@ impl Known {
         }
     }
 
-    /// Records the role and the term that a node shows. Nodes do not declare each change of them as a fact.
-    pub fn badge(&mut self, node: NodeId, badge: &Badge) {
-        if self.needed.has_roles {
-            let role = self.roles.entry(node).or_default();
-            role.name = ROLES.into_iter().find(|name| *name == badge.role).or(role.name);
-            role.term = badge.term.or(role.term);
-            role.highest_term = role.highest_term.max(badge.term);
+    /// Records the role and the term that a node shows, because nodes do not declare each change of them as a fact. Returns whether
+    /// they have changed.
+    pub(crate) fn badge(&mut self, node: NodeId, badge: &Badge) -> bool {
+        if !self.needed.has_roles {
+            return false;
         }
+        let role = self.roles.entry(node).or_default();
+        let before = role.clone();
+        role.name = ROLES.into_iter().find(|name| *name == badge.role).or(role.name);
+        role.term = badge.term.or(role.term);
+        role.highest_term = role.highest_term.max(badge.term);
+        *role != before
     }
 
     pub fn fault(&mut self, fault: &Fault) {
@@ -264,25 +325,17 @@ impl Known {
 
     /// Returns a key in a condition, and the transaction that leaves its value open because nodes disagree about its end.
     pub fn dispute(&self, condition: &Condition) -> Option<(&Key, OperationId)> {
-        let key = |subject: &&Subject| match subject {
-            Subject::Key(key) => self.disputed.get_key_value(key),
-            Subject::Length(list) => match &**list {
-                Subject::Key(key) => self.disputed.get_key_value(key),
-                _ => None,
-            },
+        condition.subjects.iter().find_map(|(subject, _)| match subject {
+            Subject::Key(key) => self.disputed.get_key_value(key).map(|(key, id)| (key, *id)),
             _ => None,
-        };
-        condition.subjects().iter().find_map(key).map(|(key, id)| (key, *id))
+        })
     }
 
-    /// Returns whether one of these facts was declared.
-    pub(crate) fn has_any(&self, facts: &Facts) -> bool {
-        let index = self.needed.facts.iter().position(|known| known == facts);
-        index.is_some_and(|index| match &self.facts[index] {
-            Sum::Count(count) => *count > 0,
-            Sum::Nodes(nodes) => !nodes.is_empty(),
-            Sum::Time(time) => time.is_some(),
-            Sum::Each(counts) => !counts.is_empty(),
+    /// Returns whether any node has declared a fact of this kind and with these words.
+    pub(crate) fn has_any(&self, wanted: &Facts) -> bool {
+        let mut all = self.needed.facts.iter().zip(&self.facts);
+        all.any(|(facts, sum)| {
+            facts.kind == wanted.kind && facts.words == wanted.words && *sum != Sum::new(facts.summary)
         })
     }
 
@@ -381,39 +434,75 @@ impl Known {
     }
 
     /// Returns the value of a subject; `None` if it is unknown, or if no fact shows it.
-    pub(super) fn value(&self, subject: &Subject, node: Option<NodeId>) -> Option<Value> {
-        match subject {
-            Subject::Fixed(value) => Some(value.clone()),
+    pub(crate) fn value(&self, subject: &Subject) -> Option<Data> {
+        let datum = match subject {
             Subject::Key(key) if self.disputed.contains_key(key) => None,
-            Subject::Key(key) => self.newest(key).map(Value::from),
-            Subject::Read(key) => self.answer.get(key).map(Value::from),
-            Subject::Length(list) => match self.value(list, node)? {
-                Value::List(items) => Some(Value::whole(items.len() as i64)),
-                Value::Absent => Some(Value::whole(0)),
-                _ => None,
-            },
-            Subject::Of(of, Attribute::Key(key)) => self.copy(of.or(node)?, key).map(Value::from),
-            Subject::Of(of, Attribute::Field(field)) => {
-                let role = self.roles.get(&of.or(node)?)?;
-                match &**field {
-                    "down" => Some(Value::flag(!role.is_up)),
-                    "paused" => Some(Value::flag(role.is_paused)),
-                    "role" => role.name.map(|name| Value::Text(name.into())),
-                    "term" => role.term.map(Value::whole),
-                    "highest_term" => role.highest_term.max(role.term).map(Value::whole),
-                    _ => None,
-                }
-            }
-            Subject::Facts(facts) => {
-                let index = self.needed.facts.iter().position(|known| known == facts)?;
-                self.facts[index].value()
-            }
+            Subject::Key(key) => self.newest(key),
+            Subject::Read(key) => self.answer.get(key),
+            Subject::Facts(facts) => return self.facts[self.needed.facts.iter().position(|it| it == facts)?].value(),
             Subject::Time | Subject::Measure(_) => None,
+        };
+        Some(Data::from_datum(datum?, &self.needed.cluster))
+    }
+
+    fn value_at(&self, node: NodeId, fact: &NodeFact) -> Option<Data> {
+        if let Some(key) = fact.key() {
+            return Some(Data::from_datum(self.copy(node, key)?, &self.needed.cluster));
         }
+        let role = self.roles.get(&node)?;
+        match fact {
+            NodeFact::Down => Some(Data::flag(!role.is_up)),
+            NodeFact::Paused => Some(Data::flag(role.is_paused)),
+            NodeFact::Role => role.name.map(|name| Data::Unquoted(name.into())),
+            NodeFact::Term => role.term.map(Data::whole),
+            NodeFact::HighestTerm => role.highest_term.max(role.term).map(Data::whole),
+            NodeFact::Key(_) | NodeFact::PossibleKey(_) => None,
+        }
+    }
+
+    /// Returns the names for which facts show a value at this node.
+    pub(crate) fn names_at(&self, node: NodeId) -> impl Iterator<Item = &str> {
+        self.needed.node_facts.iter().filter(move |fact| self.value_at(node, fact).is_some()).map(NodeFact::name)
+    }
+
+    /// Returns a node as a condition sees it: the fields of its state, and what facts show under the other names.
+    pub(crate) fn complete(&self, node: NodeId, state: &Data, condition: &Condition) -> Data {
+        let prefers_declared_role = condition.roles == Roles::Declared;
+        let mut fields = Vec::new();
+        for fact in &condition.node_facts {
+            let comes_first = prefers_declared_role && *fact == NodeFact::Role;
+            if comes_first || state.field(fact.name(), &self.needed.cluster).is_none() {
+                fields.extend(self.value_at(node, fact).map(|value| (fact.name().into(), value)));
+            }
+        }
+        if fields.is_empty() && !prefers_declared_role {
+            return state.clone();
+        }
+
+        let is_no_role = |(name, value): &&(Arc<str>, Data)| **name == *"role" && value.is_empty_word();
+        fields.extend(state.fields().iter().filter(|field| !(prefers_declared_role && is_no_role(field))).cloned());
+        Data::Record("".into(), fields.into())
+    }
+
+    /// Returns one state of a search as a condition sees it.
+    pub fn world(&self, condition: &Condition, states: &[Data], messages: &[Message]) -> World {
+        let cluster = &self.needed.cluster;
+        let nodes: Vec<Data> = cluster.ids().zip(states).map(|(id, it)| self.complete(id, it, condition)).collect();
+        let subjects = condition.subjects.iter().map(|(subject, _)| self.value(subject)).collect();
+        World { subjects, ..World::from_state(cluster, &nodes, messages) }
     }
 }
 
 impl Sum {
+    fn new(summary: Summary) -> Sum {
+        match summary {
+            Summary::Count => Sum::Count(0),
+            Summary::Nodes => Sum::Nodes(SortedSet::new()),
+            Summary::First | Summary::Last => Sum::Time(None),
+            Summary::Most => Sum::Each(SortedMap::new()),
+        }
+    }
+
     fn add(&mut self, summary: Summary, time: SimTime, node: NodeId, fact: &Fact) {
         match self {
             Sum::Count(count) => *count += 1,
@@ -424,12 +513,36 @@ impl Sum {
         }
     }
 
-    fn value(&self) -> Option<Value> {
+    fn value(&self) -> Option<Data> {
         match self {
-            Sum::Count(count) => Some(Value::whole(*count)),
-            Sum::Nodes(nodes) => Some(Value::whole(nodes.len() as i64)),
-            Sum::Time(time) => time.map(Value::time),
-            Sum::Each(counts) => Some(Value::whole(counts.values().max().copied().unwrap_or(0))),
+            Sum::Count(count) => Some(Data::whole(*count)),
+            Sum::Nodes(nodes) => Some(Data::whole(nodes.len() as i64)),
+            Sum::Time(time) => time.map(|time| Data::Time(time.0.into())),
+            Sum::Each(counts) => Some(Data::whole(counts.values().max().copied().unwrap_or(0))),
         }
+    }
+}
+
+/// Part of a state that is the same in all states of a search. It makes no difference between two of them, so they are compared without it.
+#[derive(Clone, Debug)]
+struct Apart<T>(T);
+
+impl<T> PartialEq for Apart<T> {
+    fn eq(&self, _: &Self) -> bool {
+        true
+    }
+}
+
+impl<T> Eq for Apart<T> {}
+
+impl<T> Hash for Apart<T> {
+    fn hash<H: Hasher>(&self, _: &mut H) {}
+}
+
+impl<T> Deref for Apart<T> {
+    type Target = T;
+
+    fn deref(&self) -> &T {
+        &self.0
     }
 }

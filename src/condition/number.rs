@@ -1,4 +1,4 @@
-//! The numbers of formulas: whole numbers of any size that a state can have, and numbers with a fraction.
+//! The numbers of conditions: whole numbers of any size that a state can have, and numbers with a fraction.
 
 use std::fmt;
 
@@ -26,11 +26,11 @@ impl Number {
         (self.rest == 0).then_some(self.whole)
     }
 
-    pub(super) fn negated(self) -> Number {
+    pub(crate) fn negated(self) -> Number {
         Number { whole: self.whole.saturating_neg(), rest: -self.rest }
     }
 
-    pub(super) fn plus(self, other: Number) -> Number {
+    pub(crate) fn plus(self, other: Number) -> Number {
         match (self.whole(), other.whole()) {
             (Some(a), Some(b)) => a.saturating_add(b).into(),
             _ => Number::from_float(self.float() + other.float()),

@@ -1,14 +1,15 @@
-//! Finds the mistakes with which a formula would be true or false for a wrong reason: misspelt names, values of different types, and
+//! Finds the mistakes with which a condition would be true or false for a wrong reason: misspelt names, values of different types, and
 //! variables that can have no value.
 //!
-//! Protocols do not declare their types to us. So the type of a field is that of its values in a world of examples.
-//!
-//! Such a mistake cannot count as unknown, as in a condition about facts, because a proof needs two truth values.
+//! Protocols do not declare their types to us. So the type of a field is that of its values in a world of examples. Values that come
+//! from facts have no examples here: `evidence.rs` finds the mistakes with them.
 
-use super::down::KnownNode;
-use super::{Data, Formula, Name, Operand, Over, Quantifier, Statement, Term, Variable, World};
-use crate::{Problem, Relation};
+use crate::data::Type;
+use crate::down::KnownNode;
+use crate::syntax::{Comparison, Name, Operand, Over, Quantifier, Roles, Statement, Term, Variable};
+use crate::{Condition, Data, Problem, Relation, World};
 use pessimist_node::SortedSet;
+use std::sync::LazyLock;
 
 /// Maximum number of keys that an error offers: our choice.
 const MOST_KEYS: usize = 30;
@@ -16,22 +17,17 @@ const MOST_KEYS: usize = 30;
 type Values = SortedSet<Data>;
 type Checked<T = ()> = Result<T, Box<Problem>>;
 
-impl Formula {
-    /// Rejects a formula that does not fit the states and messages of the world. `kinds` are the protocol's kinds of messages, also those
-    /// that are never sent.
-    pub fn check(&self, world: &World<'_>, kinds: &[&str]) -> Checked {
-        self.check_with(world, kinds, false)
+impl Condition {
+    /// Rejects a condition that does not fit the states and messages of the world. `kinds` are the protocol's kinds of messages, also
+    /// those that are never sent.
+    pub fn check(&self, world: &World, kinds: &[&str]) -> Checked {
+        Check::new(self, world, kinds).run()
     }
 
-    pub(super) fn check_with(&self, world: &World<'_>, kinds: &[&str], hides_sets: bool) -> Checked {
-        Check { formula: self, world, kinds, hides_sets, variables: Vec::new(), known_nodes: Vec::new() }
-            .statement(&self.statement)
-    }
-
-    /// Rejects a formula about each message of a kind that the world does not have.
-    pub(super) fn check_messages_exist(&self, world: &World<'_>) -> Checked {
-        let Statement::Quantified(Quantifier::Each, variables, _) = &self.statement else { return Ok(()) };
-        for variable in variables {
+    /// Rejects a condition about each message of a kind that the world does not have.
+    pub(crate) fn check_messages_exist(&self, world: &World) -> Checked {
+        let Statement::Quantified(quantified) = &self.statement else { return Ok(()) };
+        for variable in quantified.variables.iter().filter(|_| quantified.quantifier == Quantifier::Each) {
             if let Over::OnTheirWay(kind) | Over::Sent(kind) = &variable.over
                 && world.messages.iter().all(|(possible, _)| possible.message.kind != kind.text)
             {
@@ -43,40 +39,9 @@ impl Formula {
     }
 }
 
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Type {
-    Number,
-    Node,
-    Flag,
-    Word,
-    List,
-    Map,
-    Record,
-}
-
 impl Type {
-    /// Returns the types of the values. `none` has no type.
     fn of_all(values: &Values) -> SortedSet<Type> {
-        let of_value = |value: &Data| match value {
-            Data::None | Data::LeftOut(_) => None,
-            Data::Number(_) => Some(Type::Number),
-            Data::Node(_) => Some(Type::Node),
-            _ if value.is_flag() => Some(Type::Flag),
-            Data::Word(_) | Data::Unquoted(_) => Some(Type::Word),
-            Data::List(_) | Data::Set(_) => Some(Type::List),
-            Data::Map(_) => Some(Type::Map),
-            Data::Record(..) => Some(Type::Record),
-        };
-        values.iter().filter_map(of_value).collect()
-    }
-
-    /// Returns whether values of both types can be equal. A variant with content equals its name.
-    fn can_equal(self, other: Type) -> bool {
-        self == other || matches!((self, other), (Type::Word, Type::Record) | (Type::Record, Type::Word))
-    }
-
-    fn has_order(self) -> bool {
-        !matches!(self, Type::Flag | Type::Word | Type::Map)
+        values.iter().filter_map(Data::type_of).collect()
     }
 
     fn is_collection(self) -> bool {
@@ -86,6 +51,7 @@ impl Type {
     fn words(types: &SortedSet<Type>) -> String {
         let word = |one: &Type| match one {
             Type::Number => "a number",
+            Type::Time => "a time",
             Type::Node => "a node",
             Type::Flag => "true or false",
             Type::Word => "a word",
@@ -97,31 +63,47 @@ impl Type {
     }
 }
 
-struct Check<'a> {
-    formula: &'a Formula,
-    world: &'a World<'a>,
-    kinds: &'a [&'a str],
-    hides_sets: bool,
+pub(crate) struct Check<'a> {
+    pub condition: &'a Condition,
+    pub world: &'a World,
+    pub kinds: &'a [&'a str],
+    /// Whether a list can be a set in disguise.
+    pub hides_sets: bool,
+    /// The names for which facts have shown a value at some node.
+    pub declared: &'a SortedSet<String>,
     /// The values that each variable can have.
-    variables: Vec<Values>,
-    /// The nodes that must be down, or up, for the present part of the formula to matter.
-    known_nodes: Vec<KnownNode>,
+    pub variables: Vec<Values>,
+    /// The nodes that must be down, or up, for the present part of the condition to matter.
+    pub known_nodes: Vec<KnownNode>,
 }
 
-impl Check<'_> {
+impl<'a> Check<'a> {
+    pub fn new(condition: &'a Condition, world: &'a World, kinds: &'a [&'a str]) -> Self {
+        static NO_NAMES: LazyLock<SortedSet<String>> = LazyLock::new(SortedSet::new);
+        let (variables, known_nodes) = (Vec::new(), Vec::new());
+        Check { condition, world, kinds, hides_sets: false, declared: &NO_NAMES, variables, known_nodes }
+    }
+
+    pub fn run(mut self) -> Checked {
+        self.statement(&self.condition.statement)
+    }
+
     fn statement(&mut self, statement: &Statement) -> Checked {
         match statement {
             // A part of `and` matters only if the other parts are true, and a part of `or` only if they are false.
             Statement::All(parts) => self.parts(parts, statement.known_nodes(true)),
             Statement::Any(parts) => self.parts(parts, statement.known_nodes(false)),
             Statement::Not(part) => self.statement(part),
-            Statement::If(premise, then) => {
+            Statement::If(premise, then, _) => {
                 self.statement(premise)?;
                 self.parts(std::slice::from_ref(then), premise.known_nodes(true))
             }
-            Statement::Compare(left, relation, right) => self.comparison(left, *relation, right),
-            Statement::In(element, list) => self.membership(element, list),
-            Statement::Quantified(_, variables, body) => {
+            Statement::Compare(comparison) => match &**comparison {
+                Comparison { left, relation: Some(relation), right, .. } => self.comparison(left, *relation, right),
+                Comparison { left, relation: None, right, .. } => self.membership(left, right),
+            },
+            Statement::Quantified(quantified) => {
+                let variables = &quantified.variables;
                 self.enough_nodes(variables)?;
                 for variable in variables {
                     self.variables.push(match &variable.over {
@@ -129,7 +111,7 @@ impl Check<'_> {
                         Over::OnTheirWay(kind) | Over::Sent(kind) => self.messages(kind)?,
                     });
                 }
-                self.statement(body)?;
+                self.statement(&quantified.body)?;
                 self.variables.truncate(self.variables.len() - variables.len());
                 Ok(())
             }
@@ -186,8 +168,7 @@ impl Check<'_> {
         if left.span == right.span && left != right {
             return self.expect(left, &left_values, |one| one == Type::Flag, "true or false", "compare it with =");
         }
-        let is_order = !matches!(relation, Relation::Equal | Relation::Unequal);
-        if is_order {
+        if relation.is_order() {
             for (operand, values) in [(left, &left_values), (right, &right_values)] {
                 self.expect(operand, values, Type::has_order, "a value with an order", "compare it with = or !=")?;
             }
@@ -271,12 +252,14 @@ impl Check<'_> {
         };
         let name = |value: &Data| match value {
             Data::Record(name, _) => name.to_string(),
-            value => value.words(self.world.cluster),
+            value => value.words(&self.world.cluster),
         };
-        let equal: SortedSet<String> =
-            others.iter().filter(|other| fixed.is(Relation::Equal, other)).map(name).collect();
+        let equal: SortedSet<String> = others.iter().filter(|other| fixed.equals(other)).map(name).collect();
         let has_names = types.iter().any(|one| matches!(one, Type::Word | Type::Record | Type::Node));
         match equal.len() {
+            0 if others.iter().all(Data::is_empty_word) => {
+                Err(Problem::new(format!("{other} is always empty"), span).label("name the field that has this word"))
+            }
             0 if has_names || types.is_empty() => {
                 Err(Problem::unknown("value here", text, span, others.iter().map(name).collect::<SortedSet<_>>()))
             }
@@ -291,9 +274,9 @@ impl Check<'_> {
     }
 
     fn values(&self, operand: &Operand) -> Checked<Values> {
-        let any_number = Values::from([Data::Number(0.into())]);
         Ok(match &operand.term {
             Term::Fixed(value) => Values::from([value.clone()]),
+            Term::Run(_) => Values::new(),
             Term::Variable(index) => self.variables[*index].clone(),
             Term::Field(whole, name) => self.field(whole, &self.values(whole)?, name)?,
             Term::Entry(map, _) => {
@@ -307,30 +290,39 @@ impl Check<'_> {
             Term::Length(list) => {
                 let what = "a set, a list or a map in length(..)";
                 self.expect(list, &self.values(list)?, Type::is_collection, what, "leave out length")?;
-                any_number
+                Values::from([Data::whole(0)])
             }
-            Term::Negative(number) => self.values(number)?,
-            Term::Plus(left, right) => {
-                let cure = "for the size of a set or list, use length(..)";
-                for (part, what) in [(left, "a number before + or -"), (right, "a number after + or -")] {
-                    self.expect(part, &self.values(part)?, |one| one == Type::Number, what, cure)?;
+            Term::Since(part, _) => self.amounts(part, "a number before since")?,
+            Term::Sum(summands) => {
+                let mut amounts = Values::new();
+                for summand in summands {
+                    amounts.extend(self.amounts(&summand.operand, "a number beside + or -")?);
                 }
-                any_number
+                amounts
             }
         })
     }
 
+    /// Returns the values of a term of a sum. `what` describes them for the error.
+    fn amounts(&self, operand: &Operand, what: &str) -> Checked<Values> {
+        let mut values = self.values(operand)?;
+        let is_amount = |one: Type| matches!(one, Type::Number | Type::Time);
+        self.expect(operand, &values, is_amount, what, "for the size of a set or list, use length(..)")?;
+        values.retain(|value| value.type_of().is_some_and(is_amount));
+        Ok(values)
+    }
+
     /// Rejects an entry such as `x.values.x` if the name of its variable is also a key of the map.
     fn no_such_key(&self, entry: &Operand, maps: &Values) -> Checked {
-        let (map, name) = self.text(entry).rsplit_once('.').unwrap_or_default();
-        let name = name.trim();
+        let text = self.text(entry).trim_end_matches(']').trim_end();
+        let (map, name) = text.rsplit_once(['.', '[']).unwrap_or_default();
+        let (name, end) = (name.trim(), entry.span.start + text.len());
         let key = Data::Word(name.into());
         if !maps.iter().filter_map(Data::elements).any(|keys| keys.contains(&&key)) {
             return Ok(());
         }
         let message = format!("{name} is a variable, and also a key of {map}");
-        Err(Problem::new(message, entry.span.end - name.len()..entry.span.end)
-            .label("give the variable another name"))
+        Err(Problem::new(message, end - name.len()..end).label("give the variable another name"))
     }
 
     /// Returns the values of an operand if the node that it names is any node of its group.
@@ -345,37 +337,57 @@ impl Check<'_> {
     }
 
     fn field(&self, whole: &Operand, wholes: &Values, name: &Name) -> Checked<Values> {
-        // A node that is down has the fields of its disk. They count only if the formula uses the field `down`.
-        let names_down = self.formula.names_field("down");
-        let counts = |state: &&Data| names_down || !state.is_down();
+        let cluster = &self.world.cluster;
+        let is_node = |value: &Data| matches!(value, Data::Node(_));
+        let is_declared = self.declared.contains(&*name.text);
+
+        // A node that is down has the fields of its disk. They count only if the condition uses the field `down`.
+        let names_down = self.condition.paths().iter().any(|path| path.names.iter().any(|name| **name == *"down"));
         let mut records: Vec<&Data> = Vec::new();
+        let mut values = Values::new();
         for value in wholes {
-            match value {
-                Data::Node(node) => {
-                    records.extend(self.world.nodes[node.index()].iter().map(|(_, state)| state).filter(counts));
-                }
-                other => records.push(other),
+            let Data::Node(node) = value else {
+                records.push(value);
+                values.extend(value.field(&name.text, cluster).cloned());
+                continue;
+            };
+            for (_, state) in self.world.nodes[node.index()].iter().filter(|(_, it)| names_down || !it.is_down()) {
+                records.push(state);
+                values.extend(state.field_of_node(&name.text, cluster).cloned());
             }
         }
-        let values: Values =
-            records.iter().filter_map(|record| record.field(&name.text, self.world.cluster)).cloned().collect();
-        if !values.is_empty() || records.is_empty() {
-            self.field_fits_known_node(whole, &records, name)?;
+
+        // A list or a map can grow, so an item that no example has is no misspelling.
+        let is_index = name.text.parse::<isize>().is_ok();
+        let can_grow = |record: &&Data| record.length().is_some_and(|length| is_index || length == 0);
+        if values.is_empty() && records.iter().all(can_grow) {
             return Ok(values);
         }
-        if let Some(path) = records.iter().find_map(|record| path_to(record, &name.text)) {
+
+        if !values.is_empty() {
+            self.field_fits_known_node(whole, &records, name)?;
+            let has_no_own = values.iter().all(Data::is_empty_word);
+            let is_replaced =
+                &*name.text == "role" && self.condition.roles == Roles::Declared && (is_declared || has_no_own);
+            return Ok(if is_replaced { Values::new() } else { values });
+        }
+        if (is_declared || self.condition.is_fact(&name.text)) && wholes.iter().any(is_node) {
+            return Ok(Values::new());
+        }
+
+        if let Some(path) = records.iter().find_map(|record| record.paths_to(&name.text).into_iter().next()) {
             let whole = self.text(whole);
             let message = format!("{whole} has no field {} at this place", name.text);
-            return Err(Problem::new(message, name.span.clone()).label(format!("write  {whole}.{path}")));
+            return Err(Problem::new(message, name.span.clone()).label(format!("write  {whole}.{}", path.join("."))));
         }
         let fields = records.iter().flat_map(|record| record.fields()).map(|field| field.0.to_string());
         let maps = records.iter().filter(|record| matches!(record, Data::Map(_)));
-        let keys = maps.filter_map(|map| map.elements()).flatten().map(|key| key.words(self.world.cluster));
+        let keys = maps.filter_map(|map| map.elements()).flatten().map(|key| key.words(&self.world.cluster));
         let known: SortedSet<String> = fields.chain(keys.take(MOST_KEYS)).collect();
         Err(Problem::unknown("field", &name.text, name.span.clone(), known))
     }
 
-    /// Rejects a field that a node has only while it runs, if the formula says that the node is down, and the reverse.
+    /// Rejects a field that a node has only while it runs, if the condition says that the node is down, and the reverse.
     fn field_fits_known_node(&self, node: &Operand, states: &[&Data], name: &Name) -> Checked {
         let Some(&(_, is_down)) = self.known_nodes.iter().find(|(known, _)| *known == node.term) else {
             return Ok(());
@@ -386,9 +398,9 @@ impl Check<'_> {
         }
 
         // A disk can get a field after the crashes that were seen.
-        let disks = states.iter().filter_map(|state| state.field("disk", self.world.cluster));
+        let disks = states.iter().filter_map(|state| state.field("disk", &self.world.cluster));
         records.extend(disks.filter(|_| is_down));
-        if records.iter().any(|record| record.field(&name.text, self.world.cluster).is_some()) {
+        if records.iter().any(|record| record.field_of_node(&name.text, &self.world.cluster).is_some()) {
             return Ok(());
         }
 
@@ -403,16 +415,8 @@ impl Check<'_> {
     }
 
     fn text(&self, operand: &Operand) -> &str {
-        &self.formula.text[operand.span.clone()]
+        &self.condition.text[operand.span.clone()]
     }
-}
-
-/// Returns the path to the first field with this name, at any depth of a record: `durable.current_term`.
-fn path_to(record: &Data, wanted: &str) -> Option<String> {
-    record.fields().iter().find_map(|(name, value)| match **name == *wanted {
-        true => Some(wanted.to_owned()),
-        false => Some(format!("{name}.{}", path_to(value, wanted)?)),
-    })
 }
 
 /// Returns whether all values are lists in ascending order. Their lengths must differ, because otherwise they are probably tuples.

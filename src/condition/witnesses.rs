@@ -1,7 +1,9 @@
-//! Names the nodes, messages and values that make a formula false in a single state.
+//! Names the nodes, messages and values that make a condition false in a single state.
 
-use super::evaluation::{Bound, Evaluation};
-use super::{Data, Formula, Known, Operand, Over, Quantifier, Statement, Term, Truth, Variable, World};
+use crate::evaluation::{Bound, Evaluation};
+use crate::syntax::{Operand, Quantified, Quantifier, Statement, Term, Variable};
+use crate::world::{Constants, Value};
+use crate::{Condition, Data, Truth, World};
 use pessimist_node::{Cluster, NodeId};
 
 /// Maximum number of characters of a value in a sentence.
@@ -13,44 +15,44 @@ const MOST_CHOICES: usize = 7;
 /// The value at the end of a path such as `a.right.left`.
 struct Reached {
     /// The path from the last node on it: `bob.left`. `None` for a node itself, a constant, and a part of a message, because the
-    /// formula or a variable shows these already.
+    /// condition or a variable shows these already.
     path: Option<String>,
     value: Data,
 }
 
-struct Witnesses<'a, 'w> {
-    /// The text of the formula.
+struct Witnesses<'a> {
+    /// The text of the condition.
     text: &'a str,
-    evaluation: Evaluation<'a, 'w>,
-    /// Whether the values of fields are named. A field that a node lacks is always named.
+    evaluation: Evaluation<'a>,
+    /// Whether the values of fields are named.
     shows_values: bool,
     words: Vec<String>,
 }
 
-impl Formula {
-    /// Returns the values of its outer variables for which the formula is false in a single state: `a = n1`. Without such variables, returns
+impl Condition {
+    /// Returns the values of its outer variables for which the condition is false in a single state: `a = n1`. Without such variables, returns
     /// the values of its fields: `n1.term = 2`.
-    pub fn witnesses(&self, state: &mut World<'_>) -> Vec<String> {
+    pub fn witnesses(&self, state: &mut World) -> Vec<String> {
         self.describe(state, false)
     }
 
     /// Returns the variables, also the inner ones, and the fields, for a reader who does not see the state.
-    pub fn witnesses_with_values(&self, state: &mut World<'_>) -> Vec<String> {
+    pub fn witnesses_with_values(&self, state: &mut World) -> Vec<String> {
         self.describe(state, true)
     }
 
-    fn describe(&self, state: &mut World<'_>, wants_values: bool) -> Vec<String> {
-        let mut gates = Known;
+    fn describe(&self, state: &mut World, wants_values: bool) -> Vec<String> {
+        let mut gates = Constants;
         let evaluation = Evaluation::new(state, &mut gates);
         let mut witnesses = Witnesses { text: &self.text, evaluation, shows_values: wants_values, words: Vec::new() };
 
         let mut statement = &self.statement;
-        while let Statement::Quantified(quantifier @ (Quantifier::Each | Quantifier::Never), variables, body) =
-            statement
-            && witnesses.bind(*quantifier, variables, body)
+        while let Statement::Quantified(quantified) = statement
+            && matches!(quantified.quantifier, Quantifier::Each | Quantifier::Never)
+            && witnesses.bind(quantified)
         {
-            statement = body;
-            if *quantifier == Quantifier::Never {
+            statement = &quantified.body;
+            if quantified.quantifier == Quantifier::Never {
                 break;
             }
         }
@@ -64,14 +66,15 @@ impl Formula {
     }
 }
 
-impl Witnesses<'_, '_> {
+impl Witnesses<'_> {
     /// Binds and names the values that decide a quantifier: a counterexample for `each`, and otherwise an example. Returns false if there
     /// are none.
-    fn bind(&mut self, quantifier: Quantifier, variables: &[Variable], body: &Statement) -> bool {
-        let deciding = Truth::constant(quantifier != Quantifier::Each);
+    fn bind(&mut self, quantified: &Quantified) -> bool {
+        let Quantified { quantifier, variables, body, .. } = quantified;
+        let deciding = Some(*quantifier != Quantifier::Each);
         let choices = self.evaluation.choices(variables).into_iter();
         let mut existing = choices.filter(|(exists, _)| *exists == Truth::TRUE).map(|(_, choice)| choice);
-        let Some(choice) = existing.find(|choice| self.evaluation.with(choice, body) == deciding) else {
+        let Some(choice) = existing.find(|choice| self.evaluation.with(choice, body).constant() == deciding) else {
             return false;
         };
 
@@ -102,22 +105,23 @@ impl Witnesses<'_, '_> {
                 }
             }
             Statement::Not(part) => self.add_inner(part),
-            Statement::If(premise, then) => {
+            Statement::If(premise, then, _) => {
                 self.add_inner(premise);
-                if self.evaluation.statement(premise) == Truth::TRUE {
+                if self.evaluation.statement(premise).constant() == Some(true) {
                     self.add_inner(then);
                 }
             }
-            Statement::Compare(..) | Statement::In(..) => {}
-            Statement::Quantified(quantifier, variables, body) => {
+            Statement::Compare(_) => {}
+            Statement::Quantified(quantified) => {
+                let Quantified { quantifier, variables, body, .. } = &**quantified;
                 let outer = self.evaluation.bound.len();
 
                 // No single node decides a majority.
-                if *quantifier != Quantifier::Most && self.bind(*quantifier, variables, body) {
+                if *quantifier != Quantifier::Most && self.bind(quantified) {
                     self.add_fields(body);
                     self.add_inner(body);
                     self.evaluation.bound.truncate(outer);
-                } else if self.evaluation.statement(statement) == Truth::FALSE {
+                } else if self.evaluation.statement(statement).constant() == Some(false) {
                     self.add_candidates(variables, body);
                 }
             }
@@ -126,7 +130,7 @@ impl Witnesses<'_, '_> {
 
     /// Adds the fields of all nodes that could have made `some` or `most` true.
     fn add_candidates(&mut self, variables: &[Variable], body: &Statement) {
-        if !variables.iter().all(|variable| matches!(variable.over, Over::Nodes(_))) {
+        if !variables.iter().all(Variable::is_node) {
             return;
         }
 
@@ -148,8 +152,17 @@ impl Witnesses<'_, '_> {
 
     /// Adds the fields in a statement, as far as their variables have values.
     fn add_fields(&mut self, statement: &Statement) {
-        for sides in statement.comparisons() {
-            if let [Some(left), Some(right)] = sides.map(|side| self.add_operand(side)) {
+        for comparison in statement.comparisons() {
+            // A word is compared with the name of a variant, so its content does not matter.
+            if let Term::Fixed(Data::Unquoted(_)) = comparison.right.term
+                && let Some(Reached { path, value: Data::Record(name, _) }) = self.follow(&comparison.left)
+            {
+                self.add_value(&Reached { path, value: Data::Word(name) });
+                continue;
+            }
+            if let [Some(left), Some(right)] =
+                [&comparison.left, &comparison.right].map(|side| self.add_operand(side))
+            {
                 self.add_difference(&left, &right);
             }
         }
@@ -158,26 +171,53 @@ impl Witnesses<'_, '_> {
     /// Adds the paths in an operand. Returns its value if it is a single path.
     fn add_operand(&mut self, operand: &Operand) -> Option<Reached> {
         match &operand.term {
-            Term::Length(part) | Term::Negative(part) => {
+            Term::Length(part) => {
+                let list = self.follow(part)?;
+                // The list of a key is shown with its sum, which does not matter here.
+                match (&list.value, &list.path) {
+                    (Data::Stored(_), Some(path)) => self.add(format!("length({path}) = {}", list.value.length()?)),
+                    _ => self.add_value(&list),
+                }
+            }
+            Term::Since(part, _) => {
                 self.add_operand(part);
-                None
+                self.follow(operand).inspect(|change| self.add_value(change));
             }
-            Term::Plus(left, right) => {
-                self.add_operand(left);
-                self.add_operand(right);
-                None
+            Term::Sum(summands) => {
+                for summand in summands {
+                    self.add_operand(&summand.operand);
+                }
             }
-            _ => self.follow(operand).inspect(|end| self.add_value(end)),
+            _ => return self.follow(operand).inspect(|end| self.add_value(end)),
         }
+        None
+    }
+
+    fn value(&mut self, operand: &Operand) -> Option<Data> {
+        match self.evaluation.cases(operand).pop()? {
+            (_, Value::Is(value)) => Some(value),
+            _ => None,
+        }
+    }
+
+    /// Returns a value of the whole run, or adds that it has none.
+    fn follow_run(&mut self, operand: &Operand) -> Option<Reached> {
+        let path = self.text[operand.span.clone()].to_owned();
+        let Some(value) = self.value(operand) else {
+            self.add(format!("{path} has no value"));
+            return None;
+        };
+        Some(Reached { path: Some(path), value })
     }
 
     /// Follows a path, and adds each step that leads to another node. If the path ends early, adds the last value on it and returns `None`.
     fn follow(&mut self, operand: &Operand) -> Option<Reached> {
-        let cluster = self.evaluation.world.cluster;
+        let cluster = &self.evaluation.world.cluster.clone();
         let (whole, key) = match &operand.term {
             Term::Fixed(value) => return Some(Reached { path: None, value: value.clone() }),
             Term::Variable(index) => return self.variable(*index).map(|value| Reached { path: None, value }),
-            Term::Length(_) | Term::Negative(_) | Term::Plus(..) => return None,
+            Term::Run(_) | Term::Since(..) => return self.follow_run(operand),
+            Term::Length(_) | Term::Sum(_) => return None,
             Term::Field(whole, name) => (whole, Some(name.text.to_string())),
             Term::Entry(map, index) => (map, self.variable(*index).map(|node| node.words(cluster))),
         };
@@ -187,7 +227,7 @@ impl Witnesses<'_, '_> {
             self.add_value(&before);
             return None;
         };
-        let Some((_, value)) = self.evaluation.cases(operand).pop() else {
+        let Some(value) = self.value(operand) else {
             self.add_dead_end(&before, whole, &key);
             return None;
         };
@@ -202,12 +242,14 @@ impl Witnesses<'_, '_> {
         (index < self.evaluation.bound.len()).then(|| self.evaluation.variable(index))
     }
 
-    /// Adds a value that lacks the next field of a path. `operand` stands for the value in the formula.
+    /// Adds a value that lacks the next field of a path. `operand` stands for the value in the condition.
     fn add_dead_end(&mut self, last: &Reached, operand: &Operand, key: &str) {
         self.add_value(last);
 
         match (&last.value, &last.path) {
-            (Data::Node(node), _) => self.add(self.describe_missing(*node, operand, key)),
+            // A quantifier skips such a node, so it is no witness.
+            (Data::Node(_), _) if matches!(operand.term, Term::Variable(_)) => {}
+            (Data::Node(node), _) => self.add(self.describe_missing(*node, key)),
             (Data::Map(_), Some(path)) if self.shows_values => self.add(format!("{path} without the key {key}")),
             _ => {}
         }
@@ -215,7 +257,7 @@ impl Witnesses<'_, '_> {
 
     /// Adds the first parts in which two values differ, if the values are too long to be shown completely.
     fn add_difference(&mut self, left: &Reached, right: &Reached) {
-        let cluster = self.evaluation.world.cluster;
+        let cluster = &self.evaluation.world.cluster.clone();
         if [left, right].iter().all(|side| cut_position(&side.value.words(cluster)).is_none()) {
             return;
         }
@@ -234,7 +276,7 @@ impl Witnesses<'_, '_> {
 
     fn add_value(&mut self, reached: &Reached) {
         if let Some(path) = reached.path.as_ref().filter(|_| self.shows_values) {
-            self.add(format!("{path} = {}", shortened(&reached.value, self.evaluation.world.cluster)));
+            self.add(format!("{path} = {}", shortened(&reached.value, &self.evaluation.world.cluster)));
         }
     }
 
@@ -244,24 +286,22 @@ impl Witnesses<'_, '_> {
         }
     }
 
-    /// Says that a node lacks a field. `operand` stands for the node in the formula.
-    fn describe_missing(&self, node: NodeId, operand: &Operand, field: &str) -> String {
+    /// Says that a node lacks a field.
+    fn describe_missing(&self, node: NodeId, field: &str) -> String {
         let World { cluster, nodes, .. } = &*self.evaluation.world;
         let name = cluster.name(node);
-        let down = nodes[node.index()].first().and_then(|(_, state)| state.field("down", cluster));
-        if down != Some(&Data::flag(true)) {
-            return format!("{name} without the field {field}");
+        match nodes[node.index()].iter().any(|(_, state)| state.is_down()) {
+            true => format!("{name} is down"),
+            false => format!("{name}.{field} has no value"),
         }
-
-        let written = self.text.get(operand.span.clone()).unwrap_or(name);
-        format!("{name} is down, and its disk has no field {field} (to skip it: `if not {written}.down then ..`)")
     }
 }
 
 impl Reached {
-    /// Extends the path by a field, a key or an index.
+    /// Extends the path by a field, a key or an index, as `why` takes it.
     fn part(&self, key: &str, value: Data) -> Reached {
-        Reached { path: self.path.as_ref().map(|path| format!("{path}.{key}")), value }
+        let part = if matches!(self.value, Data::Record(..)) { format!(".{key}") } else { format!("[{key}]") };
+        Reached { path: self.path.as_ref().map(|path| format!("{path}{part}")), value }
     }
 }
 

@@ -1,11 +1,11 @@
-use super::*;
+//! Tests of conditions about single states.
 
-fn cluster() -> Cluster {
-    Cluster::new([("replica", vec!["n1", "n2", "n3"]), ("client", vec!["c1"])]).unwrap()
-}
+use super::{cluster, parsed};
+use crate::{Condition, Data, Message, Number, Vocabulary, World};
+use pessimist_node::Cluster;
 
 /// Returns a state in which n1 leads term 2 with the vote of n2, and two copies of that vote are on their way.
-fn state(cluster: &Cluster) -> World<'_> {
+fn state(cluster: &Cluster) -> World {
     let node = |index| Data::Node(cluster.id(index));
     let replica = |role: &str, term: i128, voted, votes: &[usize]| {
         let fields = [
@@ -35,23 +35,30 @@ fn state(cluster: &Cluster) -> World<'_> {
     World::from_state(cluster, &nodes, &[vote.clone(), vote])
 }
 
-fn checked(text: &str, cluster: &Cluster) -> Result<Formula, String> {
-    let formula = Formula::parse(text, cluster).map_err(|problem| problem.underlined(text))?;
-    formula.check(&state(cluster), &["Ask"]).map_err(|problem| problem.underlined(text))?;
-    Ok(formula)
+fn checked(text: &str, cluster: &Cluster) -> Result<Condition, String> {
+    let condition = Condition::parse_for_proof(text, cluster).map_err(|problem| problem.underlined(text))?;
+    condition.check(&state(cluster), &["Ask"]).map_err(|problem| problem.underlined(text))?;
+    Ok(condition)
 }
 
 #[test]
-fn formulas_mean_what_they_say() {
+fn conditions_mean_what_they_say() {
     let cluster = cluster();
     for (text, expected) in [
         ("never a, b: a.role = leader and b.role = leader", true),
         ("never a: some b: a.role = leader and b.role = leader", false),
-        ("each a: a.term >= 1", false),
+        ("each a: a.term >= 1", true),
+        ("some a: not a.term >= 1", false),
+        ("never a: not a.term >= 1", true),
+        ("each replica a, b: a.term - b.term <= 1", true),
+        ("n1.next[n2] = 1 and n1.votes[-1] = n2 and n1.votes[0] = n1.votes.0", true),
+        ("each a: if a in n1.next then n1.next[a] <= 1", true),
+        ("each a:a.epoch = a.kept.epoch and sent(Vote,term:2)", true),
         ("each replica a: a.term >= 1", true),
-        ("each a: a.term != 7", false),
+        ("each a: a.term != 7", true),
         ("most replica a: a in n1.votes", true),
         ("most a: a in n1.votes", false),
+        ("most a: a.term = 1", false),
         ("each replica a: if a.role = leader then most replica b: b in a.votes", true),
         ("each replica a: a.role = leader or follower", false),
         ("each replica a: a.role = leader or follower or a.term = 1", true),
@@ -77,44 +84,44 @@ fn formulas_mean_what_they_say() {
         ("n2.votes < n1.votes and n1.votes <= n1.votes and n3.votes >= n2.votes", true),
         ("n1.votes <= n3.votes or n3.votes <= n1.votes or n1.votes < n1.votes", false),
     ] {
-        let formula = checked(text, &cluster).unwrap_or_else(|why| panic!("{why}"));
-        assert_eq!(formula.holds(&mut state(&cluster)), expected, "{text}");
+        let condition = checked(text, &cluster).unwrap_or_else(|why| panic!("{why}"));
+        assert_eq!(condition.holds(&mut state(&cluster)), Some(expected), "{text}");
     }
 }
 
 #[test]
-fn a_false_formula_names_its_witnesses() {
+fn a_false_condition_names_its_witnesses() {
     let cluster = cluster();
-    let formula = checked("each replica a: never Vote m: m.from = a", &cluster).unwrap();
-    assert_eq!(formula.witnesses(&mut state(&cluster)), ["a = n2", "m = Vote (term 2) from n2 to n1"]);
+    let condition = checked("each replica a: never Vote m: m.from = a", &cluster).unwrap();
+    assert_eq!(condition.witnesses(&mut state(&cluster)), ["a = n2", "m = Vote (term 2) from n2 to n1"]);
     for (text, expected) in [
         ("n1.term < n2.term", vec!["n1.term = 2", "n2.term = 2"]),
         ("each replica a: a.term = 2", vec!["a = n3", "n3.term = 1"]),
         ("each.term = 2", vec!["n3.term = 1"]),
         ("if n1.term = 2 then (never a: a.term = 1) and (never Ask m)", vec!["n1.term = 2", "a = n3", "n3.term = 1"]),
         ("not (some a: a.term = 1)", vec!["a = n3", "n3.term = 1"]),
-        ("each a: a.term > 0", vec!["a = c1", "c1 without the field term"]),
+        ("some a: a.term > 2", vec!["n1.term = 2", "n2.term = 2", "n3.term = 1"]),
     ] {
         assert_eq!(checked(text, &cluster).unwrap().witnesses_with_values(&mut state(&cluster)), expected);
     }
 }
 
 #[test]
-fn a_false_formula_shows_the_value_at_the_end_of_each_path() {
+fn a_false_condition_shows_the_value_at_the_end_of_each_path() {
     let cluster = cluster();
     for (text, expected) in [
         ("n2.voted.role != leader", "n2.voted = n1, n1.role = Leader"),
         ("n2.voted.voted.kept.epoch = 1", "n2.voted = n1, n1.voted = n1, n1.kept.epoch = 2"),
         ("each replica a: a.voted.role = leader", "a = n3, n3.voted = none"),
         ("length(n2.voted.votes) + n3.term = 0", "n2.voted = n1, n1.votes = [n1 n2], n3.term = 1"),
-        ("each replica a: n1.next.a = 0", "a = n2, n1.next.n2 = 1"),
+        ("each replica a: n1.next.a = 0", "a = n2, n1.next[n2] = 1"),
         ("each replica a: n1.next.a >= 0", "a = n3, n1.next = {n1 0, n2 1}, n1.next without the key n3"),
         ("each Vote m: m.term < m.to.term", "m = Vote (term 2) from n2 to n1, n1.term = 2"),
         ("some replica a: a.term = 3", "n1.term = 2, n2.term = 2, n3.term = 1"),
         ("most replica a: a.role = leader", "n1.role = Leader, n2.role = Follower, n3.role = Candidate"),
     ] {
-        let formula = checked(text, &cluster).unwrap_or_else(|why| panic!("{why}"));
-        assert_eq!(formula.witnesses_with_values(&mut state(&cluster)).join(", "), expected, "{text}");
+        let condition = checked(text, &cluster).unwrap_or_else(|why| panic!("{why}"));
+        assert_eq!(condition.witnesses_with_values(&mut state(&cluster)).join(", "), expected, "{text}");
     }
 }
 
@@ -127,9 +134,9 @@ fn long_values_show_their_length_and_their_first_difference() {
     };
     let mut state = World::from_state(&cluster, &[1, 2, 2, 2].map(with_log), &[]);
 
-    let words = Formula::parse("n1.log = n2.log", &cluster).unwrap().witnesses_with_values(&mut state);
+    let words = parsed("n1.log = n2.log").witnesses_with_values(&mut state);
     assert!(words[0].ends_with(".. (length 31)"), "{words:?}");
-    assert_eq!(words[2..], ["n1.log.30 = 1", "n2.log.30 = 2"]);
+    assert_eq!(words[2..], ["n1.log[30] = 1", "n2.log[30] = 2"]);
 }
 
 #[test]
@@ -154,7 +161,6 @@ fn mistakes_are_underlined() {
         "some a, b, c, d, e, f, g",
     ];
     insta::assert_snapshot!(mistakes.map(|text| checked(text, &cluster).unwrap_err()).join("\n\n"));
-    assert!(checked(&"(".repeat(100_000), &cluster).unwrap_err().starts_with("a condition has at most 400"));
 }
 
 #[test]
@@ -182,7 +188,8 @@ fn conditions_that_cannot_be_true_are_refused() {
         "never a: a.letter = a1",
         "never b: b.letter = A",
         "never a: a.role = 'leader'",
-        "never a: a.epoch = 1",
+        "never a: a.kept.term = 1",
+        "never a: a.term < 5ms",
         "each a, b, c, d, e: a.term = 7",
         "never client a, client b",
         "never replica a, replica b, replica c, d, e",
@@ -206,7 +213,7 @@ fn a_key_is_not_taken_for_a_variable() {
     let values = Data::Map([(Data::Word("x".into()), Data::Number(7.into()))].into());
     let node = Data::Record("".into(), [("values".into(), values)].into());
     let world = World::from_state(&cluster, &vec![node; cluster.len()], &[]);
-    let check = |text| Formula::parse(text, &cluster).unwrap().check(&world, &[]);
+    let check = |text| parsed(text).check(&world, &[]);
 
     assert!(check("never y: y.values.x = 7").is_ok());
     assert_eq!(check("never x: x.values.x = 7").unwrap_err().message, "x is a variable, and also a key of x.values");
@@ -214,7 +221,7 @@ fn a_key_is_not_taken_for_a_variable() {
 }
 
 #[test]
-fn a_field_must_exist_while_the_node_is_down_or_up_as_the_formula_says() {
+fn a_field_must_exist_while_the_node_is_down_or_up_as_the_condition_says() {
     let cluster = cluster();
     let record = |fields: &[(&str, Data)]| {
         Data::Record("".into(), fields.iter().map(|(name, value)| ((*name).into(), value.clone())).collect())
@@ -227,7 +234,7 @@ fn a_field_must_exist_while_the_node_is_down_or_up_as_the_formula_says() {
         &record(&[("memory", one()), ("late", one()), ("disk", disk), ("down", Data::flag(false))]),
     );
     seen.add_state(cluster.id(0), &record(&[("saved", one()), ("down", Data::flag(true))]));
-    let problem = |text| seen.check(&Formula::parse(text, &cluster).unwrap(), &cluster, &[], false).err();
+    let problem = |text| seen.check(&parsed(text), &cluster, &[], false).err();
 
     for text in [
         "never a: a.down and a.memory > 1",
