@@ -66,7 +66,7 @@ pub use measures::{Measures, Meter, Traffic};
 pub use property::{Definition, Timing, deciders, definition_of};
 pub use transactions::assumption::Assumption;
 pub use verdict::{
-    Applicable, Miss, Ruling, Verdict, applicable_properties, can_be_lost, deciding_event, is_momentary, lack,
-    losses_of_goal, miss, result_of_question, tells_of_code_failure, unseen,
+    Applicable, Miss, Ruling, TRUE_FROM_START, Verdict, applicable_properties, can_be_lost, deciding_event,
+    is_momentary, is_true_from_start, lack, losses_of_goal, miss, result_of_question, tells_of_code_failure, unseen,
 };
 pub use violation::Violation;

@@ -78,12 +78,16 @@ impl Judge {
         };
         (moment.time > SimTime::ZERO).then_some(moment.event)
     }
+}
 
-    /// Returns whether a condition is true as soon as the nodes have booted.
-    pub(super) fn is_true_from_start(&self, condition: &str) -> bool {
-        let steps = self.meeting_steps(condition).unwrap_or_default();
-        steps.first().is_some_and(|(at, holds)| *holds && at.time == SimTime::ZERO)
-    }
+/// The reason why no run can miss a condition of `Eventually`.
+pub const TRUE_FROM_START: &str =
+    "it is true from the start, so it checks nothing. For the end of the run, add `after: End`";
+
+/// Returns whether a condition is true as soon as the nodes have booted.
+pub fn is_true_from_start(judge: &Judge, condition: &str) -> bool {
+    let steps = judge.meeting_steps(condition).unwrap_or_default();
+    steps.first().is_some_and(|(at, holds)| *holds && at.time == SimTime::ZERO)
 }
 
 /// Returns the event at which a condition of `Always` becomes false, or after which a state of `Eventually` stays false.

@@ -15,7 +15,7 @@ mod states;
 
 pub use code_failure::tells_of_code_failure;
 pub use defaults::{Applicable, applicable_properties};
-pub use end::{can_be_lost, deciding_event, losses_of_goal};
+pub use end::{TRUE_FROM_START, can_be_lost, deciding_event, is_true_from_start, losses_of_goal};
 pub use miss::{Miss, is_momentary, lack, miss};
 
 use crate::claim::{Answer, Claim, Measure};

@@ -1,5 +1,6 @@
 //! Claims about states that a run must reach in time: [`Claim::Eventually`](crate::Claim::Eventually).
 
+use super::end::{TRUE_FROM_START, is_true_from_start};
 use super::{Finding, Miss, undeclared};
 use crate::claim::{Since, State};
 use crate::history::{Ending, Moment, OperationHistory};
@@ -7,10 +8,6 @@ use crate::judge::Judge;
 use crate::replicas::holdings::Steps;
 use pessimist_node::{EventId, FactKind, NodeId, SharedSort, SimSpan, SimTime, SortedSet};
 use pessimist_trace::long_span;
-
-/// The reason why no run can miss a condition of `Eventually`.
-const TRUE_FROM_START: &str =
-    "it is true from the start, so it checks nothing. For the end of the run, add `after: End`";
 
 impl Judge {
     pub(crate) fn find_state(
@@ -92,7 +89,7 @@ impl Judge {
         }
         match slowest {
             None => Finding::never(&after.map(Since::to_string).unwrap_or_default()),
-            Some(_) if after.is_none() && matches!(that, State::Meets(it) if self.is_true_from_start(it)) => {
+            Some(_) if after.is_none() && matches!(that, State::Meets(it) if is_true_from_start(self, it)) => {
                 Finding { is_reached: true, ..Finding::nothing(&format!("{claim}: "), TRUE_FROM_START) }
             }
             Some((took, event)) => Finding::held(format!("{claim}: {}{caveat}", brief(took)), Some(event)),

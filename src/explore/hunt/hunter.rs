@@ -20,11 +20,12 @@ use crate::failure::{Grounds, Purpose, is_endless, leader_note};
 use crate::first_failure::judge_in_turns;
 use crate::shrink::{Keep, counted_events};
 use crate::sweep::Trouble;
-use pessimist_check::{Claim, Guaranteed};
+use pessimist_check::{Claim, Guaranteed, State, TRUE_FROM_START, is_true_from_start};
 use pessimist_node::{HandlerFailure, SortedMap};
 use pessimist_scenario::{CheckedRun, Failure, Registry, Runner, Scenario};
 use rand::RngExt;
 use rand_chacha::rand_core::SeedableRng;
+use std::cell::LazyCell;
 use std::sync::{Arc, Mutex};
 
 /// The events of walks, as a multiple of those of the scenario's own runs: our choice.
@@ -109,7 +110,11 @@ pub fn hunt_with_tuning(
         hunted.doubts = grounds.doubts().to_vec();
 
         hunted.lacks = checked.iter().filter_map(|index| Some((*index, grounds.lack(*index)?.to_owned()))).collect();
-        let is_unjudged = |index: &usize| grounds.unjudged().contains(index) || hunted.still_waiting.contains(index);
+        hunted.lacks.extend(goals_without_a_verdict(scenario, runner, &checked));
+        let is_unjudged = |index: &usize| {
+            let has_lack = hunted.lacks.iter().any(|(other, _)| other == index);
+            has_lack || grounds.unjudged().contains(index) || hunted.still_waiting.contains(index)
+        };
         hunted.unjudged = checked.iter().copied().filter(is_unjudged).collect();
         hunted.judged = checked.into_iter().filter(|index| !hunted.unjudged.contains(index)).collect();
         hunted.idle_handlers = idle_handlers.names();
@@ -119,6 +124,19 @@ pub fn hunt_with_tuning(
         }
     }
     Ok(hunted)
+}
+
+/// Returns the goals that are true from the start, each with that reason. Only the scenario's own run shows them, because most runs of
+/// a hunt look at a goal only at their end.
+fn goals_without_a_verdict(scenario: &Scenario, runner: &dyn Runner, checked: &[usize]) -> Vec<(usize, String)> {
+    let run = LazyCell::new(|| runner.judge(scenario.plan.seed).ok());
+    let is_true_at_once = |index: &&usize| match &scenario.expect[**index].claim {
+        Claim::Eventually { that: State::Meets(goal), after: None, .. } => {
+            run.as_ref().is_some_and(|run| is_true_from_start(&run.judge, goal))
+        }
+        _ => false,
+    };
+    checked.iter().filter(is_true_at_once).map(|index| (*index, TRUE_FROM_START.to_owned())).collect()
 }
 
 /// Returns the protocol's guarantees about the end of a run, if the scenario expects nothing and its faults can end.

@@ -62,8 +62,7 @@ pub struct Watchers {
 /// A world with its watchers.
 pub(super) struct Stepper<N: Node> {
     pub world: World<N>,
-    /// Whether formulas are judged after each step. Otherwise only the last state counts, and the start, which shows a
-    /// goal that checks nothing.
+    /// Whether formulas are judged after each step. Otherwise only the last state counts.
     pub follows_formulas: bool,
     config: N::Config,
     watchers: Watchers,
@@ -90,7 +89,7 @@ impl<N: Node> Stepper<N> {
             return world.step(&mut (&mut (witness, more) as &mut dyn Sink<N>));
         };
         let over = world.step(&mut (&mut ((witness, more), &mut *observer) as &mut dyn Sink<N>));
-        if *follows_formulas || world.now() == SimTime::ZERO {
+        if *follows_formulas {
             observer.look(world, config);
         }
         over

@@ -28,7 +28,7 @@ fn a_seed_in_which_a_fault_waits_in_vain_costs_nothing() {
 
     // If no seed has the plot, the test has shown nothing.
     folder.change("main.py", "[True, False]", "[False]");
-    assert_has(&folder.expect(1, &["test"]), &["waiting for a leader"]);
+    assert_has(&folder.expect(4, &["test"]), &["waiting for a leader"]);
 }
 
 #[test]

@@ -195,7 +195,7 @@ fn a_hunt_does_not_judge_a_goal_that_is_true_from_the_start() {
     new_program(&folder, "lab");
     folder.write("it.ron", &scenario(r#"beat: "7ms""#, r#"expect: [Eventually(that: "each a: not a.wrong")]"#));
 
-    assert_has(&folder.expect(4, &["hunt", "it.ron", "--program", "lab", "--runs", "200"]), &["NOT JUDGED"]);
+    assert_has(&folder.expect(4, &["hunt", "it.ron", "--program", "lab", "--runs", "200"]), &["true from the start"]);
 }
 
 #[test]
