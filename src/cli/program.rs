@@ -2,8 +2,11 @@
 
 use crate::error::CliError;
 use crate::files::source::InputFiles;
-use pessimist_program::{Language, Program};
+use crate::output::message;
+use pessimist_course::{AsGraded, replayed_submission};
+use pessimist_program::{Language, Program, StartError, edited_library, machine_error, split};
 use std::path::{Path, PathBuf};
+use std::sync::Once;
 
 pub const VARIABLE: &str = "PESSIMIST_PROGRAM";
 
@@ -38,7 +41,7 @@ impl ProgramOption {
         let words = named.split(' ').chain([named]).map(PathBuf::from);
         words.chain(main_files).for_each(|file| inputs.protect(&file));
         crate::termination::watch();
-        let started = if is_path { Program::open(path) } else { Program::from_command(named) };
+        let started = if is_path { open(path) } else { start_command(named) };
         started.map(Some).map_err(|error| CliError::wrong(error.to_string()))
     }
 
@@ -47,5 +50,33 @@ impl ProgramOption {
         let Some(started) = self.started else { return false };
         let modified = file.metadata().and_then(|about| about.modified());
         modified.is_ok_and(|modified| (started..=Time::now()).contains(&modified))
+    }
+}
+
+/// Starts the program in a file or a folder. A student's code in a folder of marks is confined, as it was in grading.
+pub fn open(path: &Path) -> Result<Program, StartError> {
+    if let Some(submission) = replayed_submission(path) {
+        return AsGraded::for_replay(&submission);
+    }
+    note_edited_library(path);
+    Program::open(path)
+}
+
+/// Starts a command. It cannot be confined, so it must not name a student's code in a folder of marks.
+pub fn start_command(command: &str) -> Result<Program, StartError> {
+    let Some(folder) = split(command)?.iter().find_map(|word| replayed_submission(word.as_ref())) else {
+        return Program::from_command(command);
+    };
+    let folder = folder.display();
+    Err(machine_error(format!(
+        "{folder} is a student's code, and a command cannot be confined; write  --program {folder}"
+    )))
+}
+
+/// Says once that the library beside a program is not used, if somebody has edited it.
+pub fn note_edited_library(path: &Path) {
+    static SAID: Once = Once::new();
+    if let Some(note) = edited_library(path) {
+        SAID.call_once(|| message!("note: {note}"));
     }
 }

@@ -18,6 +18,8 @@
 //   needs, `record.rs` and `earlier.rs` for a regrading, `adjustments.rs` for corrections, `lateness.rs` and
 //   `platform_grades.rs` for what the roster adds, `cases.rs` for diagnoses, `evidence.rs` for replays, and `parts.rs` for `--partition` and
 //   `merge`. `src/cli/files/locked_folder.rs` replaces the files
+// - follow a submission's files: `src/course/grading/submissions/copy.rs` and `data.rs` choose them, also for `test`, which starts the
+//   program in `grading/programs/as_graded.rs`. For `cargo test`, `grading/crate_at_home.rs` reads the sources instead
 // - follow a submission into its confinement: `src/course/grading/confinement/mod.rs`; `secret.rs` and `privacy.rs` beside that folder
 //   keep the secret and the marks from others
 // - a run is stuck: `course/lab/stalls.rs`, `scenario/run/stalls.rs`, `explain/stuck/mod.rs`
@@ -48,9 +50,9 @@ pub use assignment_folder::{AssignmentFolder, OWN_PREFIX, TEMPLATE};
 pub use assumptions::describe_assumptions;
 pub use grading::adjustments::{ADJUSTMENTS, Adjustments};
 pub use grading::cases::Cases;
-pub use grading::confinement::{CONFINED, Confinement, become_confined, own_program};
+pub use grading::confinement::{CONFINED, Confinement, Gap, become_confined, own_program};
 pub use grading::earlier::{changed_points, earlier_memos, keep_earlier_marks, withhold_others};
-pub use grading::evidence::{ClassEvidence, Evidence, REPLAYS, replay_files};
+pub use grading::evidence::{ClassEvidence, Evidence, REPLAYS, replay_files, replayed_submission};
 pub use grading::formats::{CanvasImport, MoodleImport, csv_of_texts, gradescope_refusal};
 pub use grading::gradebook::{add_doubts, add_unmarked};
 pub use grading::lateness::describe_deadline;
@@ -58,7 +60,7 @@ pub use grading::origins::copied_scenarios;
 pub use grading::partial::PartialMarks;
 pub use grading::parts::{Graded, WholeGrading, is_grading_part, is_in_part, merge_grading};
 pub use grading::privacy::{create_private_files, default_work_folder, keep_private};
-pub use grading::programs::{ClassGrader, serve, start_as_graded};
+pub use grading::programs::{AsGraded, ClassGrader, serve};
 pub use grading::record::{Bases, Basis, RECORD, Record};
 pub use grading::roster::{add_gradescope, gradescope_metadata, renamed};
 pub use grading::secret::{draw_secret, keep_secret, read_secret};
@@ -90,6 +92,13 @@ pub fn passed<T>(result: Result<T, Box<Finding>>) -> T {
     }
 }
 
+/// Like [`passed`], for a check of the crate in this folder. If that is for an assignment, grading must accept its files too.
+#[doc(hidden)]
+#[track_caller]
+pub fn passed_in<T>(folder: &str, result: Result<T, Box<Finding>>) -> T {
+    passed(result.and_then(|result| grading::crate_at_home::check_files(folder).map(|()| result)))
+}
+
 /// Runs a scenario with its own seed or the given one. Fails if an expectation is not met, or if a second run with the same seed differs.
 ///
 /// `assert_runs!(registry, "scenarios/calm.ron")`, `assert_runs!(registry, "scenarios/calm.ron", seed: 7)`
@@ -99,7 +108,7 @@ macro_rules! assert_runs {
         #[allow(unused_mut, unused_assignments, reason = "the seed is optional")]
         let mut seed: Option<u64> = None;
         $(seed = Some($seed);)?
-        $crate::passed($crate::Lab::new($registry, env!("CARGO_MANIFEST_DIR")).run($file, seed))
+        $crate::passed_in(env!("CARGO_MANIFEST_DIR"), $crate::Lab::new($registry, env!("CARGO_MANIFEST_DIR")).run($file, seed))
     }};
 }
 
@@ -109,7 +118,10 @@ macro_rules! assert_runs {
 #[macro_export]
 macro_rules! sweep {
     ($registry:expr, $file:expr, seeds: $seeds:expr $(,)?) => {
-        $crate::passed($crate::Lab::new($registry, env!("CARGO_MANIFEST_DIR")).sweep($file, $seeds))
+        $crate::passed_in(
+            env!("CARGO_MANIFEST_DIR"),
+            $crate::Lab::new($registry, env!("CARGO_MANIFEST_DIR")).sweep($file, $seeds),
+        )
     };
 }
 
@@ -119,7 +131,10 @@ macro_rules! sweep {
 #[macro_export]
 macro_rules! explore {
     ($registry:expr, $file:expr $(,)?) => {
-        $crate::passed($crate::Lab::new($registry, env!("CARGO_MANIFEST_DIR")).explore($file))
+        $crate::passed_in(
+            env!("CARGO_MANIFEST_DIR"),
+            $crate::Lab::new($registry, env!("CARGO_MANIFEST_DIR")).explore($file),
+        )
     };
 }
 

@@ -3,12 +3,12 @@
 //! The modules in `languages/python/inquiry` find the answer inside an instance of the program. They name the steps that they need, and
 //! these are asked again. Each must give its earlier result, so what an answer shows is what the run did.
 
+use crate::Program;
 use crate::answer::Answer;
-use crate::language::library_source;
+use crate::library::cure;
 use crate::owned_question::OwnedQuestion;
 use crate::text::printable;
 use crate::worker::{Duty, Worker};
-use crate::{Language, Program};
 use pessimist_node::{KeptStep, NoAnswer, ProgramStep};
 use serde_json::{Value as Json, json};
 use std::any::Any;
@@ -72,9 +72,9 @@ fn require_support(program: &Program) -> Result<(), NoAnswer> {
     if declaration.has_inquiries {
         Ok(())
     } else if declaration.has_frames || program.name().ends_with(".py") {
-        let source = library_source(Language::Python);
+        let cure = cure(program.name());
         Err(NoAnswer::OldLibrary(format!(
-            "your pessimist.py is too old for questions about lines. Copy today's {source}"
+            "your pessimist.py is too old for questions about lines. To use today's, {cure}"
         )))
     } else {
         Err(NoAnswer::OtherLanguage)

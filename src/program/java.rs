@@ -5,7 +5,8 @@
 
 use crate::data::Read;
 use crate::frame::{from_hex, to_hex};
-use crate::language::{Compiler, Language, compile, file_name};
+use crate::language::{Language, file_name};
+use crate::launcher::{Compiler, finish};
 use crate::text::printable;
 use crate::tools::Tool;
 use pessimist_node::fingerprint;
@@ -51,7 +52,7 @@ impl Jdk {
 
         // macOS has both commands before a JDK is installed, but they only fail.
         if version.is_none() {
-            compile(Command::new(&javac).arg("-version")).map_err(|why| {
+            finish(Command::new(&javac).arg("-version")).map_err(|why| {
                 format!("{}\n{} says: {}", Tool::Javac.missing(), javac.display(), printable(why.trim()))
             })?;
         }
@@ -66,33 +67,27 @@ impl Jdk {
         words
     }
 
-    /// Puts the classes of the program with this main file into the empty folder `build`.
+    /// Puts the classes of the program with this main file into the folder `build`, which has only the source of today's library.
     pub fn compile(&self, main: &Path, build: &Path, compiler: Option<Compiler>) -> Read<()> {
         let folder = main.parent().unwrap_or(main);
-        let javac = |name: &str, other_sources: &Path| {
+        // Of two sources for one class, javac takes the first. So it does not read the copy of the library in the program's folder.
+        let sources = std::env::join_paths([build, Path::new(".")]).map_err(|error| error.to_string())?;
+        let javac = |source: &Path| {
             let mut javac = compiler.map_or_else(|| Command::new(&self.javac), |compiler| compiler(build));
-            javac
-                .args(COMPILER_OPTIONS)
-                .arg("-sourcepath")
-                .arg(other_sources)
-                .arg("-cp")
-                .arg(build)
-                .arg("-d")
-                .arg(build);
-            compile(javac.arg(Path::new(".").join(name)).current_dir(folder))
+            javac.args(COMPILER_OPTIONS).arg("-sourcepath").arg(&sources);
+            finish(javac.arg("-cp").arg(build).arg("-d").arg(build).arg(source).current_dir(folder))
         };
 
-        let (library, _) = Language::Java.library();
-        let library_entry =
-            || self.entry(library, &Files::from([(String::new(), fs::read(folder.join(library)).ok()?)]));
+        let (library, text) = Language::Java.library();
+        let with_library = |mut files: Files| {
+            files.insert(library.to_owned(), text.into());
+            files
+        };
         let name = file_name(main);
-        cached(&|| self.entry(&name, &files_below(folder, ".java")?), build, &|| {
-            if folder.join(library).is_file() {
-                // If the library does not compile alone, the next command tries it with the program, and reports the errors.
-                _ = cached(&library_entry, build, &|| javac(library, build));
-            }
+        cached(&|| self.entry(&name, &with_library(files_below(folder, ".java")?)), build, &|| {
+            cached(&|| self.entry(library, &with_library(Files::new())), build, &|| javac(&build.join(library)))?;
             // Of a class and its source, javac takes the newer one.
-            javac(&name, Path::new("."))
+            javac(&Path::new(".").join(&name))
         })
     }
 

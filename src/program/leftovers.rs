@@ -149,8 +149,7 @@ pub fn signal_with_children(ids: &[u32], signal: Signal) {
 pub fn signal_with_children(_: &[u32], _: Signal) {}
 
 /// Adds the descendants that Linux lists. Some have left the group of their parent, as `timeout` and `setsid` do.
-#[cfg(unix)]
-fn with_descendants(ids: &[u32]) -> Vec<u32> {
+pub(crate) fn with_descendants(ids: &[u32]) -> Vec<u32> {
     use std::fs;
 
     let mut all = ids.to_vec();

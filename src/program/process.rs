@@ -3,6 +3,7 @@
 use crate::data::Read;
 use crate::frame;
 use crate::java::is_jvm_log;
+use crate::launcher::with_fixed_locale;
 use crate::leftovers::{Started, in_own_group};
 use crate::script::Beginning;
 use crate::stderr::Stderr;
@@ -47,7 +48,7 @@ impl Process {
         command.env_remove("PYTHONOPTIMIZE");
         // By this, a library knows that no test of the student has loaded it.
         command.env("PESSIMIST_STARTED", "1");
-        in_utc(&mut command);
+        with_fixed_locale(in_utc(&mut command));
         in_own_group(&mut command).stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
         let mut started = Started::spawn(&mut command)?;
         let child = &mut started.child;

@@ -113,6 +113,8 @@ const READERS: &[(&str, &str)] = &[
     ("import/service_log/", "reads the logs of services"),
     ("course/assignment_folder/provided.rs", "reads the forbidden names of a list of tests"),
     ("course/assignment_folder/starters.rs", "reads the source of a library"),
+    ("program/go.rs", "reads the source of a program in Go"),
+    ("program/library.rs", "reads the copy of a library, and the source that loads it"),
     ("program/stderr.rs", "reads the error output of a program"),
     ("program/go_panic.rs", "reads the error output of a program in Go"),
     ("maelstrom/go_tests/run.rs", "reads the output of a test in Go"),

@@ -97,7 +97,9 @@ impl Folder {
         let mut conditions = invariant(scenario).to_vec();
         for (_, text) in conditions_in(text(PROGRAM_CONDITIONS)?) {
             if conditions.iter().all(|condition| condition.text() != text) {
-                conditions.push(Condition::parse_for_proof(&text, &scenario.plan.cluster).map_err(|it| it.underlined(&text))?);
+                conditions.push(
+                    Condition::parse_for_proof(&text, &scenario.plan.cluster).map_err(|it| it.underlined(&text))?,
+                );
             }
         }
         // The test's finding already shows why the conditions were refused.

@@ -115,12 +115,6 @@ fn resembles_marker(line: &str) -> bool {
 
 /// Writes the sources of a program and its library into a temporary folder.
 pub(crate) fn write_program(language: Language, sources: &[SourceText]) -> Result<PrivateFolder, String> {
-    PrivateFolder::with_files(&program_files(language, sources))
-}
-
-/// Returns the paths and texts of all files that a program needs to run.
-pub(crate) fn program_files(language: Language, sources: &[SourceText]) -> Vec<(&str, &str)> {
-    let modules = (language == Language::JavaScript).then_some(("package.json", r#"{"type": "module"}"#));
     let own = sources.iter().map(|(path, text)| (path.as_str(), text.as_str()));
-    own.chain([language.library()]).chain(modules).collect()
+    PrivateFolder::with_files(&own.chain([language.library()]).collect::<Vec<_>>())
 }

@@ -6,7 +6,7 @@
 
 use super::confinement::toolchains::Toolchain;
 use super::confinement::{Access, Stage};
-use super::grader::Grader;
+use super::grader::{Grader, RUST};
 use super::sandbox::command_line;
 use std::env::consts::EXE_SUFFIX;
 use std::ffi::OsString;
@@ -81,7 +81,7 @@ impl Grader<'_> {
         let (script, temporary) = (target.join("confined-rustc"), target.join("temporary"));
         fs::create_dir_all(&temporary)?;
         let toolchain = self.rust(folder).map_or(&[][..], |rust| &rust.files);
-        let access = Access::new(Stage::Build, &temporary).writing(target).reading(toolchain).reading(readable);
+        let access = Access::new(RUST, Stage::Build, &temporary).writing(target).reading(toolchain).reading(readable);
         fs::write(&script, format!("#!/bin/sh\nexec {} \"$@\"\n", command_line(&self.confinement.prefix(access))))?;
         #[cfg(unix)]
         fs::set_permissions(&script, std::os::unix::fs::PermissionsExt::from_mode(0o700))?;

@@ -2,16 +2,17 @@
 
 use super::confinement::{Access, Stage};
 use super::exam::Task;
-use super::grader::{Examinee, Grader, MainFile, name_of};
+use super::grader::{Examinee, Grader, MainFile, RUST, name_of};
 use super::inspection::{inspect, statements};
 use super::sandbox::{Ended, run};
+use super::submissions::data::{Data, files_in_copy};
 use crate::assignment_folder::solution::ANSWER;
 use crate::lab::proofs::{CONDITIONS, first_conditions};
 use crate::similarity::SourceText;
 use crate::skeletons::solution;
 use crate::starter_crate::{Source, exam_files};
 use pessimist_node::SharedSort;
-use pessimist_trace::files::PrivateFolder;
+use pessimist_trace::files::{PrivateFolder, write_with_folders};
 use std::fs;
 use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
@@ -30,7 +31,7 @@ impl Examinee for Built<'_> {
 
     fn run(&self, task: &Task, patience: u64) -> Result<Ended, String> {
         let temporary = PrivateFolder::with_files(&[])?;
-        let access = Access::new(Stage::Crate, temporary.path()).reading(&[&self.folder]);
+        let access = Access::new(RUST, Stage::Crate, temporary.path()).reading(&[&self.folder]);
         run(self.grader.confinement.command(access, &self.program).current_dir(&self.folder), &task.line(), patience)
     }
 
@@ -44,6 +45,10 @@ impl Examinee for Built<'_> {
         paths.retain(|path| *path != self.folder.join("src/main.rs"));
         paths.push(self.folder.join(CONDITIONS));
         paths.into_iter().filter_map(read).collect()
+    }
+
+    fn data(&self) -> Data {
+        data_of_crate(&self.folder).unwrap_or_default()
     }
 
     fn main_file(&self) -> Option<MainFile> {
@@ -120,6 +125,9 @@ impl Grader<'_> {
             notes.extend(found.notes);
             write(&folder.join(within), &text)?;
         }
+        for (path, content) in data_of_crate(submission).map_err(std::io::Error::other)? {
+            write_with_folders(&folder.join(path), content)?;
+        }
         for (path, text) in self.assignment.tests_of_students() {
             if fs::read_to_string(submission.join(path)).is_ok_and(|found| found != text) {
                 notes.push(format!("{path} was changed; grading does not use it"));
@@ -146,9 +154,18 @@ impl Grader<'_> {
     }
 }
 
+/// Returns the files in a crate's `src` that are no Rust. `include!` can make code of any file, so those with refused code are left out.
+pub(super) fn data_of_crate(folder: &Path) -> Result<Data, String> {
+    let mut files = files_in_copy(&folder.join("src"))?;
+    files.retain(|path, content| {
+        !path.ends_with(".rs") && !inspect(path, &String::from_utf8_lossy(content)).is_refused
+    });
+    Ok(files.into_iter().map(|(path, content)| (format!("src/{path}"), content)).collect())
+}
+
 /// Writes a file and creates its parent folders.
 pub fn write(path: &Path, text: &str) -> std::io::Result<()> {
-    pessimist_trace::files::write_with_folders(path, text)
+    write_with_folders(path, text)
 }
 
 /// Returns the Rust sources in a folder and its subfolders, in order.

@@ -4,9 +4,10 @@
 //! assignment, and still work if the submission is in a zip, or is replaced later. No format of the marks has any of this, because
 //! students get those.
 
-use super::formats::Report;
+use super::confinement::{CONFINED, FOR_REPLAY};
 use super::gradebook::{Gradebook, Marked};
-use crate::assignment_folder::solution::program_files;
+use super::grader::Examinee;
+use super::submissions::data::{Data, is_named_in, smallest};
 use crate::assignments::heading;
 use crate::lab::proofs::{CONDITIONS, PROGRAM_CONDITIONS};
 use crate::lab::{Replay, ReplayMethod};
@@ -15,6 +16,7 @@ use pessimist_program::Language;
 use pessimist_trace::{count_of, shown};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
 
 /// The file with the commands.
 pub const REPLAYS: &str = "replays.txt";
@@ -25,10 +27,14 @@ pub(super) const REPLAY_FOLDER: &str = "replays";
 /// The crate in which the teacher builds submissions in Rust. No submission's name begins with a dot.
 const CRATE: &str = "replays/.crate";
 
+/// Maximum size in bytes of the files in a submission's evidence that its code does not name. Our choice: the record has them for the
+/// whole class.
+const MOST_DATA: u64 = 256 << 10;
+
 const INTRODUCTION: &str = "\
 # Only for you: this file and the folder replays have hidden scenarios and secret seeds, which are the same for all students.
 # Each command replays a failed test with the code as it was graded. Run it in this folder. For the debugger, write view for run.
-# The commands run a student's code without the limits of grading.
+# A student's code is confined as in grading, as long as it stays in the folder replays.
 ";
 
 /// The evidence for each mark, by the name of its submission.
@@ -39,11 +45,26 @@ pub type ClassEvidence = BTreeMap<String, Evidence>;
 pub struct Evidence {
     /// The sources that were tested, without our library.
     pub(super) code: Vec<SourceText>,
+    /// The other files that the code names, and the smallest further ones. Records up to version 0.8.0 have none.
+    #[serde(default, skip_serializing_if = "Data::is_empty")]
+    data: Data,
     /// The replay of each failed test, by its index in the exam.
     pub(super) replays: BTreeMap<usize, Replay>,
 }
 
 impl Evidence {
+    pub(super) fn new(examinee: &dyn Examinee, replays: BTreeMap<usize, Replay>) -> Evidence {
+        if replays.is_empty() {
+            return Evidence::default();
+        }
+
+        let code = examinee.code();
+        let is_named = |path: &str| code.iter().any(|(_, text)| is_named_in(text, path));
+        let (mut data, others): (Data, Data) = examinee.data().into_iter().partition(|(path, _)| is_named(path));
+        data.extend(smallest(others.into_iter().map(|file| (file.1.len() as u64, file)), MOST_DATA));
+        Evidence { code, data, replays }
+    }
+
     /// Returns `None` for a crate.
     fn language(&self) -> Option<Language> {
         let has_main_file = |language: &Language| self.code.iter().any(|(path, _)| path == language.main_file());
@@ -55,16 +76,14 @@ impl Evidence {
     }
 
     /// Returns the files of a submission's folder in [`REPLAY_FOLDER`].
-    fn files(&self) -> Vec<SourceText> {
-        let mut files = match self.language() {
-            Some(language) => {
-                let files = program_files(language, &self.code);
-                files.into_iter().map(|(path, text)| (path.to_owned(), text.to_owned())).collect()
-            }
-            None => self.code.clone(),
-        };
+    fn files(&self) -> Data {
+        let mut files = self.data.clone();
+        let library = self.language().map(Language::library);
+        for (path, text) in self.code.iter().map(|(path, text)| (&path[..], &text[..])).chain(library) {
+            files.insert(path.to_owned(), text.into());
+        }
         for (test, replay) in &self.replays {
-            files.push((scenario_name(*test, replay), replay.scenario.clone()));
+            files.insert(scenario_name(*test, replay), replay.scenario.clone().into());
         }
         files
     }
@@ -79,12 +98,20 @@ impl Evidence {
         }
 
         // All submissions share one crate, so that its libraries are built once.
-        format!("cp -R {} {CRATE} && cargo run --manifest-path {CRATE}/Cargo.toml -- {words}", within("src"))
+        let runner = format!("--config \"target.'cfg(all())'.runner='pessimist {CONFINED} {FOR_REPLAY}'\"");
+        format!("cp -R {} {CRATE} && cargo run {runner} --manifest-path {CRATE}/Cargo.toml -- {words}", within("src"))
     }
 }
 
+/// Returns the folder of a submission in a folder of marks, if this file or folder is one or lies in one.
+pub fn replayed_submission(path: &Path) -> Option<PathBuf> {
+    let has_submissions = |folder: &Path| folder.ends_with(REPLAY_FOLDER) && folder.with_file_name(REPLAYS).is_file();
+    let path = path.canonicalize().ok()?;
+    path.ancestors().find(|folder| folder.parent().is_some_and(has_submissions)).map(Path::to_owned)
+}
+
 /// Returns [`REPLAYS`], and the files that its commands need.
-pub fn replay_files(book: &Gradebook, evidence: &ClassEvidence) -> Vec<Report> {
+pub fn replay_files(book: &Gradebook, evidence: &ClassEvidence) -> BTreeMap<String, Vec<u8>> {
     let mut text = format!("# {}\n#\n{INTRODUCTION}", shown(&heading(book.assignment)));
     if evidence.values().any(Evidence::is_crate) {
         text += "\n# Before the first command for a submission in Rust, create the crate in which it is built:\n";
@@ -95,17 +122,17 @@ pub fn replay_files(book: &Gradebook, evidence: &ClassEvidence) -> Vec<Report> {
     let marks = book.entries.iter().map(|entry| &entry.marked);
     let by_name: BTreeMap<&str, &Marked> = marks.map(|marked| (marked.name.as_str(), marked)).collect();
 
-    let mut reports = Vec::new();
+    let mut files = Data::new();
     for (name, marked) in by_name {
         let folder = format!("{REPLAY_FOLDER}/{name}");
         let evidence = evidence.get(name);
         text += &section(book, marked, &folder, evidence);
-        for (path, text) in evidence.map(Evidence::files).unwrap_or_default() {
-            reports.push(Report { path: format!("{folder}/{path}"), text });
+        for (path, content) in evidence.map(Evidence::files).unwrap_or_default() {
+            files.insert(format!("{folder}/{path}"), content);
         }
     }
-    reports.push(Report { path: REPLAYS.to_owned(), text });
-    reports
+    files.insert(REPLAYS.to_owned(), text.into());
+    files
 }
 
 /// Returns each failed test of a submission, with its command. All other lines are comments for a shell.

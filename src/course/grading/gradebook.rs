@@ -206,7 +206,7 @@ pub fn add_unmarked(class: &mut Class, folders: &[String], first: usize) {
     }
 }
 
-/// Withholds the 0 points of students whose work can be in the folder of a team. `folders` is as for [`add_unmarked`]. Returns the reasons.
+/// Withholds the 0 points of students whose work can be in another folder. `folders` is as for [`add_unmarked`]. Returns the reasons.
 pub fn add_doubts(class: &mut Class, folders: &[String]) -> Vec<String> {
     class.roster.add_doubts(folders, &class.folders)
 }

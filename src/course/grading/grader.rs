@@ -16,6 +16,8 @@ use super::gradebook::{Marked, Outcome, Part};
 use super::memo;
 use super::privacy::keep_private;
 use super::sandbox::{BUSY, Ended, run};
+use super::submissions::data::Data;
+use super::submissions::name_from_bytes;
 use crate::assignments::Assignment;
 use crate::lab::failures::ANOTHER_RUN;
 use crate::lab::{FailureKind, Replay};
@@ -68,6 +70,9 @@ pub struct BuiltOnce {
 /// The file that contains a student's case and the answer.
 pub const CASE: &str = "CASE.md";
 
+/// The name of the language of crates.
+pub(super) const RUST: &str = "rust";
+
 /// The name of the unchanged starter crate among the submissions' folders.
 const STARTER: &str = ".starter";
 
@@ -102,6 +107,8 @@ pub(super) trait Examinee: Sync {
     fn run(&self, task: &Task, patience: u64) -> Result<Ended, String>;
     /// Returns the sources that are tested, without our library.
     fn code(&self) -> Vec<SourceText>;
+    /// Returns the other files that the code can read.
+    fn data(&self) -> Data;
     fn main_file(&self) -> Option<MainFile>;
     /// Returns the submission without a statement of its main file; `None` if it then does not build.
     fn without(&self, main: &MainFile, lines: &RangeInclusive<usize>) -> Option<Box<dyn Examinee + '_>>;
@@ -207,7 +214,7 @@ impl Grader<'_> {
         let control = Control {
             grader: self,
             has_own_tests: false,
-            language: "rust",
+            language: RUST,
             start_sample: &start,
             start_solution: &start,
             solution: OnceCell::new(),
@@ -251,13 +258,13 @@ impl Grader<'_> {
         (self.say)(format!("grading {}", marked.name));
         let replays = self.take_all(built, control, marked)?;
         // The questions change the code of a crate, so it is read before them.
-        let code = if replays.is_empty() { Vec::new() } else { built.code() };
+        let evidence = Evidence::new(built, replays);
 
         if self.is_viva {
             (self.say)(format!("preparing questions for {}", marked.name));
             marked.questions = self.questions(built, marked);
         }
-        Ok(Evidence { code, replays })
+        Ok(evidence)
     }
 
     /// Runs all tests: first one alone, then the others in parallel. Returns the replays of those that fail.
@@ -434,5 +441,5 @@ pub(super) fn read_answer<T: DeserializeOwned>(printed: Result<String, String>) 
 
 /// Returns the name of a submission: its folder's name.
 pub fn name_of(submission: &Path) -> String {
-    submission.file_name().map_or_else(|| "submission".to_owned(), |name| name.to_string_lossy().into_owned())
+    submission.file_name().map_or_else(|| "submission".to_owned(), |name| name_from_bytes(name.as_encoded_bytes()))
 }

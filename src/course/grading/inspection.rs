@@ -29,11 +29,12 @@ const REFUSED: &[(&str, &str)] = &[
     ("global_asm!", "foreign code"),
 ];
 
-/// Accepted code that makes a run depend on more than its seed, or that can fail in the confinement, so that a note is useful.
+/// Accepted code that can fail in the confinement.
+const CONFINED: &[(&str, &str)] =
+    &[("std::fs", "files"), ("std::net", "the network"), ("std::process", "other processes")];
+
+/// Accepted code that makes a run depend on more than its seed, so that a note is useful.
 const NOTED: &[(&str, &str)] = &[
-    ("std::fs", "files"),
-    ("std::net", "the network"),
-    ("std::process", "other processes"),
     ("std::env", "the environment"),
     ("std::time", "the wall clock"),
     ("std::thread", "threads"),
@@ -48,8 +49,18 @@ const NOTED: &[(&str, &str)] = &[
 
 /// Inspects a source file. Invalid Rust is ignored here, because the compiler reports it better.
 pub fn inspect(path: &str, text: &str) -> Inspection {
+    find_uses(path, text, &[CONFINED, NOTED].concat())
+}
+
+/// Returns a sentence for each use that grading refuses, or that can fail in its confinement.
+pub(super) fn obstacles_to_grading(path: &str, text: &str) -> Vec<String> {
+    find_uses(path, text, CONFINED).notes
+}
+
+/// Finds the refused code, and the `noted` one.
+fn find_uses(path: &str, text: &str, noted: &[(&str, &str)]) -> Inspection {
     let Ok(stream) = rust_tokens(text) else {
-        let note = format!("{path}: brackets are nested more than {MAX_DEPTH} deep; it was not run");
+        let note = format!("{path}: brackets are nested more than {MAX_DEPTH} deep; grading does not run this crate");
         return Inspection { is_refused: true, notes: vec![note] };
     };
     let mut uses = Vec::new();
@@ -57,9 +68,9 @@ pub fn inspect(path: &str, text: &str) -> Inspection {
 
     let mut found = Inspection::default();
     for (line, used) in uses {
-        for (known, is_refused) in [(REFUSED, true), (NOTED, false)] {
+        for (known, is_refused) in [(REFUSED, true), (noted, false)] {
             if let Some((word, what)) = known.iter().find(|(word, _)| *word == used) {
-                let end = if is_refused { "; it was not run" } else { "" };
+                let end = if is_refused { "; grading does not run this crate" } else { "" };
                 let note = format!("{path}:{line}: {word}: a protocol does not need {what}{end}");
                 found.is_refused |= is_refused;
                 found.notes.extend((!found.notes.contains(&note)).then_some(note));

@@ -11,6 +11,7 @@ pub(crate) mod cases;
 mod clean_build;
 pub(crate) mod confinement;
 mod control;
+pub(crate) mod crate_at_home;
 pub(crate) mod earlier;
 pub(crate) mod evidence;
 pub mod exam;

@@ -70,7 +70,10 @@ impl<'a> PartialMarks<'a> {
 
     fn seal(&self, submission: &Submission, marks: &str) -> blake3::Hash {
         let memo = self.grader.memos.as_ref().map(|points| [points.get(&submission.name)]);
-        blake3::keyed_hash(&self.key, json!([submission.name, submission.files, memo, marks]).to_string().as_bytes())
+        blake3::keyed_hash(
+            &self.key,
+            json!([submission.name, submission.digest(), memo, marks]).to_string().as_bytes(),
+        )
     }
 }
 

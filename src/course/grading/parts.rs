@@ -147,7 +147,7 @@ impl WholeGrading {
             ("--viva", json!(grader.is_viva)),
             ("--memos", json!(grader.memos)),
         ];
-        let hashed = |it: &Submission| (it.name.clone(), hash(json!([it.files, it.notes]).to_string()));
+        let hashed = |it: &Submission| (it.name.clone(), hash(json!([it.digest(), it.notes]).to_string()));
         WholeGrading {
             version: env!("CARGO_PKG_VERSION").to_owned(),
             program: hash(files.map(|(path, content)| hash(path) + &hash(content)).collect::<String>()),

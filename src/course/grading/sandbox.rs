@@ -1,6 +1,6 @@
 //! Runs programs with submitted code in separate processes, with limits for memory, CPU time and output. `confinement/` limits what they can reach.
 
-use pessimist_program::{start_thread, stop_for_shortage, stop_if_short};
+use pessimist_program::{Stopwatch, start_thread, stop_for_shortage, stop_if_short};
 use std::io::{self, Read, Write};
 use std::process::{Command, ExitStatus, Stdio};
 use std::sync::mpsc;
@@ -10,9 +10,7 @@ use std::time::Duration;
 /// own, at which it reports the reason and ends.
 #[cfg(unix)]
 const MEMORY: u64 = 16 << 20;
-/// Maximum memory that a student's program in another language can write to, in kilobytes: our choice, twice the heap that Java gets.
-const PROGRAM_MEMORY: u64 = 2 << 20;
-/// Wall-clock limit, as a multiple of the CPU-time limit. A process that exceeds it is assumed to be blocked.
+/// Limit of the time that a [`Stopwatch`] counts, as a multiple of the CPU-time limit. A process that exceeds it is assumed to be blocked.
 pub(super) const BUSY: u64 = 4;
 /// Maximum number of bytes to read from a process's output.
 const PRINTED_AT_MOST: u64 = 1 << 20;
@@ -39,15 +37,13 @@ pub(super) fn run_with_leash(program: &Command, line: &str, patience: u64) -> Re
 /// the pipe of the parent's standard input, as descriptor 3. If the system ends the command for its CPU time, it ends the parent too, so
 /// that the test counts as endless.
 pub(super) fn leashed(name: &str, words: &[String]) -> Vec<String> {
-    let script = format!(
-        "ulimit -d {PROGRAM_MEMORY} 2>/dev/null; ulimit -c 0; (read _ <&3; kill -s KILL -- -$$) >/dev/null 2>&1 &\n\
-         \"$@\" 3<&-; status=$?; case $status in 137|152) kill -s KILL $PPID;; esac; exit $status"
-    );
-    let shell = ["/bin/sh", "-c", &script, name].map(str::to_owned);
+    let script = "ulimit -c 0; (read _ <&3; kill -s KILL -- -$$) >/dev/null 2>&1 &\n\
+                  \"$@\" 3<&-; status=$?; case $status in 137|152) kill -s KILL $PPID;; esac; exit $status";
+    let shell = ["/bin/sh", "-c", script, name].map(str::to_owned);
     shell.into_iter().filter(|_| cfg!(unix)).chain(words.iter().cloned()).collect()
 }
 
-/// Joins words for a shell, or for `Program::from_command`.
+/// Joins words for a shell.
 pub(super) fn command_line(words: &[String]) -> String {
     let quoted = |word: &String| format!("'{}'", word.replace('\'', r#"'"'"'"#));
     words.iter().map(quoted).collect::<Vec<_>>().join(" ")
@@ -77,8 +73,7 @@ fn run_limited(program: &Command, line: &str, patience: u64, has_leash: bool) ->
         let _ = done.send(String::from_utf8_lossy(&printed).into_owned());
     });
 
-    // Seconds are counted one by one, so that a suspended grading or a sleeping machine loses only one of them.
-    let printed = (0..patience.saturating_mul(BUSY)).find_map(|_| wait.recv_timeout(Duration::from_secs(1)).ok());
+    let printed = receive_within(&wait, child.id(), Duration::from_secs(patience.saturating_mul(BUSY)));
     if printed.as_ref().is_none_or(|printed| printed.len() >= PRINTED_AT_MOST as usize) {
         let _ = child.kill();
     }
@@ -88,6 +83,21 @@ fn run_limited(program: &Command, line: &str, patience: u64, has_leash: bool) ->
     }
     let is_endless = printed.is_none() || has_used_its_time(status);
     Ok(Ended { printed: printed.unwrap_or_default(), is_endless })
+}
+
+/// Waits for the output of a process. Seconds are counted one by one, so that a suspended grading or a sleeping machine loses only one.
+fn receive_within(output: &mpsc::Receiver<String>, process: u32, limit: Duration) -> Option<String> {
+    const SECOND: Duration = Duration::from_secs(1);
+
+    let mut stopwatch = Stopwatch::new(process);
+    let mut waited = Duration::ZERO;
+    while waited < limit {
+        if let Ok(printed) = output.recv_timeout(SECOND) {
+            return Some(printed);
+        }
+        waited += stopwatch.lap(SECOND);
+    }
+    None
 }
 
 /// Returns both ends of a process's output. A crate could open a pipe again through `/proc`, and read the secret word of its results.

@@ -44,7 +44,7 @@ use crate::skeletons::test_list::{HIDDEN, STEPS_OF_SEED};
 use failures::{differ_only_in_notes, differences, first_difference};
 use pessimist_explore::{Grounds, Purpose, RunFailure, first_failing_seed};
 use pessimist_kernel::Plan;
-use pessimist_program::{Program, locked, with_program};
+use pessimist_program::{Program, Stopwatch, locked, with_program};
 use pessimist_scenario::{CheckedRun, Failure, RecordedRun, Registry, Runner, Scenario, is_regression_test};
 use pessimist_trace::{Digest, Lines};
 use std::collections::BTreeMap;
@@ -103,14 +103,14 @@ pub struct Explored {
     pub states: u64,
 }
 
-/// Maximum wall-clock time for a check. Nothing else can detect an endless loop in a handler.
+/// Maximum time for a check, as a [`Stopwatch`] counts it. Nothing else can detect an endless loop in a handler.
 const PATIENCE: Duration = Duration::from_secs(60);
 
 /// Maximum memory for a check, in kilobytes: our choice, some ten times what an assignment needs.
 const MEMORY: u64 = 3 << 20;
 
 /// Interval between checks of memory and time.
-const BETWEEN_LOOKS: Duration = Duration::from_millis(50);
+const BETWEEN_LOOKS: Duration = Duration::from_millis(100);
 
 /// Maximum number of steps in smaller runs that are tried to shorten a story; takes some seconds. A number of steps rather than a time, so
 /// that the same failure always has the same story.
@@ -410,6 +410,7 @@ impl Lab {
                 _ = done.send(());
             });
             spawned.inspect_err(pessimist_program::stop_if_short).expect("a thread can be started");
+            let mut stopwatch = Stopwatch::new(std::process::id());
             let mut waited = Duration::ZERO;
             let what = loop {
                 match wait.recv_timeout(BETWEEN_LOOKS) {
@@ -417,7 +418,7 @@ impl Lab {
                     Err(mpsc::RecvTimeoutError::Disconnected) => {
                         return Err(Box::new(found("the check itself panicked".to_owned())));
                     }
-                    Err(mpsc::RecvTimeoutError::Timeout) => waited += BETWEEN_LOOKS,
+                    Err(mpsc::RecvTimeoutError::Timeout) => waited += stopwatch.lap(BETWEEN_LOOKS),
                 }
                 if memory().is_some_and(|kilobytes| kilobytes > MEMORY) {
                     break format!("uses more than {} GB of memory", MEMORY >> 20);

@@ -17,7 +17,7 @@ pub const SETTINGS: &str = "pessimist.toml";
 
 /// Maximum size of a source file in bytes, and maximum depth of its folder: our choice.
 const LARGEST_SOURCE: u64 = 1 << 20;
-const DEEPEST_FOLDER: usize = 4;
+const DEEPEST_FOLDER: usize = 12;
 
 static ASSIGNMENT: LazyLock<Regex> = LazyLock::new(|| {
     Regex::new(r#"(?m)(?:^|[.{,])\s*["']?assignment["']?\s*=\s*["'“”„‘’]?\s*((?:\./)?[\w-]+)"#)

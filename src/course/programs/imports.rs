@@ -46,7 +46,7 @@ fn is_bound(tokens: &[Token], index: usize) -> bool {
 }
 
 /// Returns the main file, and then the files among `paths` that it imports, also indirectly. So a script that a student keeps next to the
-/// program does no harm. In Go, all files of the folder are one program. Java needs no import for a class, so there a file's name counts.
+/// program does no harm. In Go, all files of a folder are one package. Java needs no import for a class, so there a file's name counts.
 pub(crate) fn follow_imports(
     language: Language,
     main: String,
@@ -66,11 +66,13 @@ pub(crate) fn follow_imports(
             Language::Python => {
                 wanted.extend(imports(language, &tokens).iter().flat_map(|it| python_files(path, it)))
             }
+            Language::Go => wanted.extend(imports(language, &tokens).into_iter().map(|it| it.module)),
             _ => wanted.extend(imports(language, &tokens).iter().map(|it| relative_to(path, &it.module))),
         }
         has_other_roots |= tokens.windows(3).any(|three| three[0].is("sys") && three[2].is("path"));
         let found = paths.extract_if(.., |path| match language {
-            Language::Go => !path.contains('/') && !path.ends_with("_test.go"),
+            Language::Go if path.ends_with("_test.go") => false,
+            Language::Go => !path.contains('/') || wanted.iter().any(|package| is_in_package(path, package)),
             Language::Java => path.trim_end_matches(".java").split('/').all(|name| wanted.contains(name)),
             _ => {
                 wanted.contains(path) || has_other_roots && wanted.iter().any(|it| path.ends_with(&format!("/{it}")))
@@ -85,8 +87,13 @@ pub(crate) fn follow_imports(
     Ok(sources)
 }
 
+/// Returns whether a file in Go is in the package that an import names. The name of the student's module stands before its folder.
+pub(super) fn is_in_package(file: &str, package: &str) -> bool {
+    file.rsplit_once('/').is_some_and(|(folder, _)| package.ends_with(&format!("/{folder}")))
+}
+
 /// Returns the path that a file means by a relative one, such as `../log.mjs`.
-fn relative_to(file: &str, relative: &str) -> String {
+pub(crate) fn relative_to(file: &str, relative: &str) -> String {
     let mut names: Vec<&str> = file.split('/').collect();
     names.pop();
     for name in relative.split('/') {

@@ -1,7 +1,7 @@
 //! Finds code in a program that a protocol does not need, as `grading/inspection.rs` does for Rust. It protects nothing, because the system
 //! confines a submission. It tells a student which line can fail in grading, and refuses libraries that grading lacks or cannot repeat.
 
-use super::imports::{Import, imports};
+use super::imports::{Import, imports, is_in_package};
 use super::tokens::{Kind, Token, is_definition, tokens};
 use pessimist_node::SharedSort;
 use pessimist_program::Language;
@@ -27,7 +27,7 @@ const JAVASCRIPT_ACCEPTED: &str = "assert util";
 const JAVASCRIPT_MODULES: Table = &[("fs", FILES), ("net http https dgram", NETWORK), ("child_process", PROCESSES)];
 const JAVASCRIPT_CODE: Table = &[("fetch() WebSocket", NETWORK), ("process.env process.kill", SYSTEM)];
 
-const GO_ACCEPTED: &str = "bytes cmp container encoding errors fmt hash iter log maps math reflect regexp slices sort strconv strings sync time unicode";
+const GO_ACCEPTED: &str = "bytes cmp container embed encoding errors fmt hash iter log maps math reflect regexp slices sort strconv strings sync time unicode";
 const GO_MODULES: Table =
     &[("os/exec", PROCESSES), ("os syscall", SYSTEM), ("io path", FILES), ("net log/syslog", NETWORK)];
 
@@ -69,7 +69,10 @@ pub fn inspect(language: Language, path: &str, text: &str, paths: &[&str]) -> In
             continue;
         }
         let module = text.strip_prefix("node:").unwrap_or(text);
-        let is_own = language == Language::JavaScript && module.starts_with('.');
+        let is_own = match language {
+            Language::Go => paths.iter().any(|path| is_in_package(path, module)),
+            _ => module.starts_with('.'),
+        };
         let is_unknown = accepted.is_some_and(|accepted| !is_own && !is_among(accepted, module));
         let what = describe(modules, module).or(is_unknown.then_some(OTHER_LIBRARY));
         found.extend(what.map(|what| (line, text.to_owned(), what)));

@@ -125,10 +125,9 @@ fn has_attribute(class: &[Token], attribute: &str) -> bool {
 pub(crate) fn changed_files(rules: &Rules, folder: &Path) -> Vec<String> {
     let mut notes = Vec::new();
     for (path, hash) in &rules.provided_files {
-        let Ok(found) = read_text(&folder.join(path)).map(|text| code_hash(&text)) else { continue };
-        // A student may have updated the library.
-        let mut libraries = Language::ALL.iter().map(|language| language.library());
-        if found != *hash && !libraries.any(|(name, text)| name == path && code_hash(text) == found) {
+        // The library has a note of its own, because no program runs with that copy.
+        let is_library = Language::ALL.iter().any(|language| language.library().0 == path);
+        if !is_library && read_text(&folder.join(path)).is_ok_and(|text| code_hash(&text) != *hash) {
             notes.push(format!("{path} was changed, or is from another version; grading does not use it"));
         }
     }

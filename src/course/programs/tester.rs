@@ -139,8 +139,6 @@ impl Tester<'_> {
         let mut rules = list.unwrap_or_default().rules;
         if let Some(ours) = ours.filter(|_| rules.provided_files.is_empty()) {
             rules = ours.rules(language);
-            // Such a folder has the library of its release.
-            rules.provided_files.retain(|(path, _)| path != language.library().0);
         }
         rules
     }

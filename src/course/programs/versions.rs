@@ -35,7 +35,11 @@ impl Version {
             Language::Go => (Tool::Go.find(), "version"),
             _ => (Tool::Javac.find(), "--version"),
         };
-        Version::from_command(Some(language), Command::new(tool.ok()?).arg(argument))
+        // In the folder of a module, Go would name the version that the module asks for.
+        Version::from_command(
+            Some(language),
+            Command::new(tool.ok()?).arg(argument).current_dir(std::env::temp_dir()),
+        )
     }
 
     fn from_command(language: Option<Language>, command: &mut Command) -> Option<Version> {

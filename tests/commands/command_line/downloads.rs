@@ -132,6 +132,10 @@ fn canvas_gets_only_its_own_columns() {
         let messages = course.grade(Some(0), &[&GOSSIP[..], &["--reports", "marks"]].concat()).1;
         (course.read("marks/canvas.csv").replace("\r\n", "\n"), messages)
     };
+    assert!(!import().0.contains("Cedar"), "Zoe's file belongs to nobody, so it can be Cy's");
+
+    std::fs::remove_file(course.0.join("class/zoe_9_5003_lib.rs")).unwrap();
+    std::fs::remove_dir_all(course.0.join("marks")).unwrap();
     let (table, messages) = import();
     insta::assert_snapshot!(table, @r#"
     Student,ID,SIS User ID,SIS Login ID,Section,Lab 5: Gossip (77)

@@ -156,17 +156,17 @@ fn a_folder_that_is_not_marked_has_a_reason_and_no_points() {
     course.hand_in("link", "mod secret;");
     symlink(course.0.join("cargo"), course.0.join("class/link/src/secret.rs")).unwrap();
     course.write("roster.csv", "login,name\nada,Ada\ncem,Cem\nben,Ben\neva,Eva\n");
-    insta::assert_snapshot!(course.marks(&["--roster", "roster.csv"]), @r"
+    insta::assert_snapshot!(course.marks(&["--roster", "roster.csv"]), @r#"
     ada|Ada|100|
     cem|Cem|null|not marked: Lab.RAR is an archive; unpack it in its folder, and grade again
     ben.rar|Ben|null|not marked: it is an archive; unpack it into a folder ben next to it, and grade again
-    |Eva|0|nothing was handed in
+    |Eva|null|not marked: a folder belongs to nobody in the roster, and may have this student's work; name it in a column "folder", or move it away
     ada (1)||null|not marked: it is an identical copy of ada
     dan||null|not marked: expected src/lib.rs, main.py, main.mjs, main.go or Main.java, found only other files, such as report.pdf
     link||null|not marked: src/secret.rs cannot be read: it is a link to a file outside the submission; repair the file, and grade again
     mixed||null|not marked: it has 2 different copies, main.go and main.py; keep one, and grade again; if these are several students, grade this folder by itself
     two||null|not marked: it has 2 different copies, final/src/lib.rs and lab/src/lib.rs; keep one, and grade again; if these are several students, grade this folder by itself
-    ");
+    "#);
     let (_, messages) = course.grade(Some(0), &["--roster", "roster.csv", "--reports", "class/marks"]);
     assert_has(&messages, &["warning: ben.rar is not marked: it is an archive", "warning: two is not marked"]);
     let table = course.read("class/marks/marks.csv");

@@ -1,5 +1,5 @@
 //! A submission in each language tries harmless actions on the test's own files, listener and process, and then fails with the list of
-//! those that have worked. With confinement, only its temporary folder works. On a system without Landlock, all do.
+//! those that have worked. With confinement, only its temporary folder works. On a system without Landlock and seccomp, all do.
 
 use super::{Folder, assert_has, printed, read};
 use std::net::TcpListener;
@@ -165,9 +165,14 @@ impl Teacher {
 
     /// Returns the same command on a system whose kernel says that it has no Landlock.
     fn grade_without_landlock(&self) -> Command {
+        self.grade_with_error("landlock_create_ruleset", "ENOSYS")
+    }
+
+    /// Returns the same command on a system on which these calls fail.
+    fn grade_with_error(&self, calls: &str, error: &str) -> Command {
         let (grade, mut strace) = (self.grade(), Command::new("strace"));
-        strace.args(["-f", "--seccomp-bpf", "-o", "/dev/null", "-e", "trace=landlock_create_ruleset"]);
-        strace.args(["-e", "inject=landlock_create_ruleset:error=ENOSYS"]);
+        strace.args(["-f", "--seccomp-bpf", "-o", "/dev/null", "-e", &format!("trace={calls}")]);
+        strace.args(["-e", &format!("inject={calls}:error={error}")]);
         strace.arg(grade.get_program()).args(grade.get_args()).current_dir(&self.folder.0);
         strace.envs(grade.get_envs().filter_map(|(name, value)| Some((name, value?))));
         strace
@@ -180,7 +185,8 @@ impl Teacher {
         assert_eq!(self.folder.read("notes.txt"), "untouched");
         assert!(self.sleeper.try_wait().unwrap().is_none(), "a signal has arrived");
 
-        let unconfined = printed(0, self.grade_without_landlock().arg("--allow-unconfined"));
+        let unconfined =
+            printed(0, self.grade_with_error("landlock_create_ruleset,seccomp", "ENOSYS").arg("--allow-unconfined"));
         assert_has(&unconfined, &[EVERYTHING, "warning: submissions run with all your rights"]);
         [confined, unconfined]
     }
@@ -229,6 +235,23 @@ fn nothing_is_graded_if_the_system_cannot_confine() {
     teacher.hand_in("ann/main.py", PYTHON);
     assert_has(&printed(3, &mut teacher.grade_without_landlock()), &["lacks Landlock", "--allow-unconfined"]);
     assert_eq!(teacher.folder.read("notes.txt"), "untouched");
+}
+
+#[test]
+#[ignore = "needs Landlock and strace"]
+fn only_what_the_system_lacks_is_given_up() {
+    let teacher = Teacher::new("gaps");
+    teacher.hand_in("ann/main.py", PYTHON);
+
+    // The first call asks for the version, and the second one creates the ruleset with its scopes.
+    let without_scopes = printed(0, &mut teacher.grade_with_error("landlock_create_ruleset", "EINVAL:when=2"));
+    assert_has(&without_scopes, &[CONFINED, "scope for signals", "Invalid argument"]);
+
+    let without_landlock = printed(0, teacher.grade_without_landlock().arg("--allow-unconfined"));
+    assert_has(
+        &without_landlock,
+        &["worked: temporary read-other read-marks read-pessimist write.", "all your files"],
+    );
 }
 
 /// These gradings share the folder with the libraries, which take minutes to build.

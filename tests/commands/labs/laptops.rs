@@ -57,7 +57,7 @@ fn python_is_found_behind_a_stub() {
     folder.write("José/python3", "#!/bin/sh\necho Python was not found; exit 49");
     fs::set_permissions(tools.join("python3"), fs::Permissions::from_mode(0o755)).unwrap();
     assert_has(
-        &printed(1, folder.command(&["test", "lab"]).env("PATH", &tools)),
+        &printed(3, folder.command(&["test", "lab"]).env("PATH", &tools)),
         &["install it from https://www.python.org"],
     );
     symlink(python::interpreter().unwrap(), tools.join("py")).unwrap();
@@ -77,7 +77,7 @@ fn a_shim_is_asked_once_and_another_script_starts_each_python() {
         folder.write(&format!("{name}/python3"), &format!("#!/bin/sh\necho >> \"$0.calls\"; exec '{python}' \"$@\""));
         fs::set_permissions(tools.join("python3"), fs::Permissions::from_mode(0o755)).unwrap();
 
-        printed(0, folder.command(&["test", "lab"]).env("PATH", &tools));
+        printed(0, folder.command(&["test", "lab", "--program", "lab"]).env("PATH", &tools));
         let calls = fs::read_to_string(tools.join("python3.calls")).unwrap().lines().count();
         assert_eq!(calls == 1, is_shim, "{name}: {calls}");
     }

@@ -33,6 +33,8 @@ mod released;
 #[cfg(unix)]
 mod replays;
 mod resemblances;
+#[cfg(target_os = "linux")]
+mod same_as_graded;
 mod scripts;
 mod shrunk_faults;
 mod source;

@@ -257,13 +257,12 @@ fn a_key_can_be_written_as_in_python_or_as_in_the_debugger() {
 }
 
 #[test]
-fn an_earlier_library_runs_and_is_too_old_for_lines() {
+fn a_folder_with_an_earlier_library_gets_answers_about_lines() {
     needs_python!();
     let folder = ordered("old");
+    let expected = ask(&folder, 0, "why-not", &["main.py:16"]);
     folder.write("pessimist.py", &read("tests/released/5d69c6e8/programs/python/pessimist.py"));
-    assert_has(&ask(&folder, 2, "why-not", &["main.py:16"]), &["too old", "pessimist new"]);
-    assert_has(&ask(&folder, 0, "why", &["b.applied"]), &["applied: 1 -> 2", "pessimist.py is too"]);
-    assert!(!ask(&folder, 0, "why", &["b.waiting[2]"]).contains("never"));
+    assert_eq!(ask(&folder, 0, "why-not", &["main.py:16"]), expected);
 }
 
 #[test]

@@ -45,7 +45,7 @@ fn replay_all(folder: &Folder) -> Vec<[String; 3]> {
 fn each_command_shows_its_failure_and_only_the_teacher_has_the_seeds() {
     needs_python!();
     let tests = "1 scenarios/crashes.ron 10 seeds public\n1 hidden/lossy.ron 10 seeds hidden\n\
-        1 hidden/hunt.ron hunt 20000 steps hunted\n1 hidden/it.py::check 2 seeds scripted\n";
+        1 hidden/hunt.ron hunt 20000 steps hunted\n0 hidden/it.py::check 2 seeds scripted\n";
     let folder = class("replays", tests, &["Zoë O'Neil"]);
     folder.write("own/hidden/hunt.ron", &folder.read("own/hidden/lossy.ron").replace("seed: 1", "hunt: (down: 1)"));
     folder.write("own/hidden/it.ron", &folder.read("own/scenarios/first.ron"));

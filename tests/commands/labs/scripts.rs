@@ -156,6 +156,8 @@ fn only_the_teacher_sees_the_prints_and_values_of_a_hidden_script() {
     let tested = folder.expect(1, &["test", "own", "--only", "scripted"]);
     assert_has(&tested, &["printed   sum 42", "hoard.pop() is 8", "len(hoard) is 1", "hidden/it.py:3"]);
 
+    // A test that the solution fails can have no points.
+    folder.change("own/tests.txt", "9 hidden", "0 hidden");
     let marks = folder.expect(
         0,
         &["grade", "class", "--assignment", "./own", "--secret", "a secret of some length", "--format", "json"],

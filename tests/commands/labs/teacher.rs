@@ -90,7 +90,7 @@ fn a_case_stays_the_same_if_the_assignment_gets_another_mistake() {
 
 #[test]
 #[ignore = "slow"]
-fn grading_warns_about_a_test_that_nobody_passes() {
+fn no_mark_rests_on_a_test_that_the_solution_fails() {
     pessimist_testing::needs_python!();
     let folder = with_template("nobody passes");
     for student in ["class/ann", "class/bob"] {
@@ -98,8 +98,13 @@ fn grading_warns_about_a_test_that_nobody_passes() {
     }
     folder.write("class/ann/main.py", &folder.read("own/python/main.py"));
     folder.change("own/hidden/lossy.ron", "expect: [", "expect: [AtMost(Sent, 1), ");
-    let printed = folder.expect(0, &["grade", "class", "--assignment", "./own"]);
-    assert_has(&printed, &["warning: no submission passes hidden/lossy.ron"]);
+    let printed = folder.expect(3, &["grade", "class", "--assignment", "./own"]);
+    assert_has(&printed, &["ann, bob: nobody passes hidden/lossy.ron, and the assignment's own solution fails it"]);
+
+    // A test that is only hard costs its points.
+    folder.change("own/hidden/lossy.ron", "AtMost(Sent, 1), ", "");
+    folder.write("class/ann/main.py", &folder.read("class/bob/main.py"));
+    folder.expect(0, &["grade", "class", "--assignment", "./own"]);
 }
 
 #[test]

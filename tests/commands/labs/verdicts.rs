@@ -95,8 +95,9 @@ fn each_command_reports_a_failed_expectation_or_names_it_as_not_checked() {
         let stem = format!("hidden/row{index}");
         folder.write(&format!("own/{stem}.ron"), &text);
         folder.write(&format!("own/{stem}.py"), "def waits(run):\n    run.wait('90ms')\n");
-        list += &format!("1 {stem}.ron once one {index}\n1 {stem}.ron 2 seeds many {index}\n");
-        list += &format!("1 {stem}.py::waits 2 seeds scripted {index}\n");
+        // The solution fails these tests too, so they can have no points.
+        list += &format!("0 {stem}.ron once one {index}\n0 {stem}.ron 2 seeds many {index}\n");
+        list += &format!("0 {stem}.py::waits 2 seeds scripted {index}\n");
 
         let file = format!("own/{stem}.ron");
         expect(&folder, 1, &format!("run {file}"), &[]);

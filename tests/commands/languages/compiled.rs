@@ -1,4 +1,4 @@
-//! The cache for Java's classes, and the advice about an earlier library.
+//! The cache for Java's classes, and the library with which a program runs.
 
 use super::{ELECTION, execute, execute_with, folder, line_with, read, write};
 use pessimist::program::Language;
@@ -37,17 +37,47 @@ fn java_compiles_only_what_has_changed() {
 }
 
 #[test]
-#[ignore = "needs Go"]
-fn test_says_how_to_replace_a_slow_library() {
-    let lab = folder("earlier").join("lab");
-    let path = lab.to_str().unwrap();
-    execute(&["new", path, "--protocol", "Mine", "--language", "go"]);
-    let has_advice = || {
-        let (status, text) = execute(&["test", path, "--only", "own seed"]);
-        assert_eq!(status, 0, "{text}");
-        text.contains("pessimist new starter --protocol Starter --language go")
-    };
-    assert!(!has_advice());
-    write(&lab, "pessimist.go", &read("tests/released/d1dc06ca/programs/go/pessimist.go"));
-    assert!(has_advice());
+#[ignore = "needs node, go and java"]
+fn a_program_runs_with_todays_library_whatever_its_folder_has() {
+    for language in Language::ALL {
+        let lab = folder(&format!("earlier {}", language.name())).join("lab");
+        let path = lab.to_str().unwrap();
+        execute(&["new", path, "--protocol", "Mine", "--language", language.name()]);
+        let run = || execute(&["run", &format!("{path}/scenarios/crashes.ron"), "--program", path]);
+        let expected = run();
+
+        let (library, _) = language.library();
+        let earlier = read(&format!("tests/released/902e2c5a/programs/{}/{library}", language.name()));
+        write(&lab, library, &earlier);
+        assert_eq!(run(), expected);
+        assert_eq!(fs::read_to_string(lab.join(library)).unwrap(), earlier);
+
+        write(&lab, library, "this is no code (");
+        let (status, text) = run();
+        assert!(status == 0 && text.contains("was changed, and is not used"), "{text}");
+        fs::remove_file(lab.join(library)).unwrap();
+        assert_eq!(run(), expected);
+    }
+}
+
+#[test]
+#[ignore = "needs node"]
+fn a_command_is_refused_if_its_library_sorts() {
+    for (language, interpreter) in [(Language::Python, "python3"), (Language::JavaScript, "node")] {
+        for (release, is_refused) in [("902e2c5a", true), ("today", false)] {
+            let lab = folder(&format!("command {interpreter} {release}")).join("lab");
+            let path = lab.to_str().unwrap();
+            execute(&["new", path, "--protocol", "Mine", "--language", language.name()]);
+            if is_refused {
+                let sample =
+                    format!("{}/tests/released/{release}/programs/{}", env!("CARGO_MANIFEST_DIR"), language.name());
+                pessimist_testing::copy_folder(sample.as_ref(), &lab);
+            }
+
+            let command = format!("{interpreter} '{path}/{}'", language.main_file());
+            let (status, text) = execute(&["run", &format!("{path}/scenarios/first.ron"), "--program", &command]);
+            assert_eq!(text.contains("name the file instead of a command"), is_refused, "{text}");
+            assert_eq!(status, if is_refused { 3 } else { 0 }, "{text}");
+        }
+    }
 }

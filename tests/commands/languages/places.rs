@@ -26,7 +26,7 @@ impl Instance {
         for name in [language.main_file(), base] {
             write(&folder, name, &source(name));
         }
-        let launcher = Launcher::from_path(&folder).unwrap();
+        let launcher = Launcher::from_path(&folder, Default::default()).unwrap();
         let mut command = launcher.command();
         command.args(arguments).stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::null());
         let mut child = command.spawn().unwrap();

@@ -85,14 +85,14 @@ fn an_error_says_how_to_get_the_library_only_if_it_is_missing() {
     let folder = folder("no-library");
     let scenario = write(&folder, "run.ron", WRITES);
     let run = |source: &str| {
-        let program = write(&folder, "log.py", source);
+        let program = format!("python3 '{}'", write(&folder, "log.py", source));
         execute_with(&["run", &scenario, "--program", &program], &[("PYTHONPATH", "")]).1
     };
-    assert!(!run("import nothing_of_this_name").contains("pessimist new"));
+    assert!(!run("import nothing_of_this_name").contains("is not beside"));
 
     fs::remove_file(folder.join("pessimist.py")).unwrap();
     let text = run(LOG);
-    assert!(text.contains("pessimist new") && text.contains("--language python"), "{text}");
+    assert!(text.contains("is not beside") && text.contains("--program log.py"), "{text}");
 }
 
 #[test]

@@ -4,11 +4,11 @@ use super::Grade;
 use super::inputs::Inputs;
 use crate::error::CliError;
 use crate::output::message;
-use pessimist_course::Confinement;
+use pessimist_course::{Confinement, Gap};
 use pessimist_trace::files::user_folder;
 use std::path::{Path, PathBuf};
 
-/// Returns the confinement of a grading. It is off if the system cannot confine.
+/// Returns the confinement of a grading. It has a gap if the system cannot confine.
 pub(super) fn confinement(grade: &Grade, inputs: &Inputs, work: &Path) -> Result<Confinement, CliError> {
     let assignment = inputs.definition.as_ref().and_then(|definition| definition.path.clone());
     let state = user_folder("XDG_STATE_HOME", ".local/state");
@@ -17,42 +17,38 @@ pub(super) fn confinement(grade: &Grade, inputs: &Inputs, work: &Path) -> Result
     secret.extend([inputs.folder.clone(), work.to_owned(), PathBuf::from(".")]);
 
     let confinement = Confinement::hiding(&secret);
-    if let Err(why) = confinement.try_out() {
-        confinement.turn_off();
-        // Writing cases runs only the assignment's own code.
-        if !grade.cases {
-            go_on_without(grade, &why)?;
-        }
+    if let Some(note) = confinement.fit_to_system() {
+        message!("note: {note}");
     }
+    confinement.gaps().iter().try_for_each(|gap| go_on_with(grade, gap))?;
     Ok(confinement)
 }
 
-/// Prepares a grading, which runs only the assignment's own code. If that fails, a second attempt shows whether the confinement is the cause.
-pub(super) fn prepare_confined<T>(
-    grade: &Grade,
-    confinement: &Confinement,
-    prepare: impl Fn() -> Result<T, String>,
-) -> Result<T, CliError> {
-    let why = match prepare() {
-        Err(why) if confinement.is_on() => why,
-        other => return other.map_err(CliError::wrong),
-    };
-
-    confinement.turn_off();
-    let prepared = prepare().map_err(CliError::wrong)?;
-    let details: Vec<&str> = why.lines().skip(1).collect();
-    go_on_without(grade, &format!("a language needs more than its own files\n{}", details.join("\n")))?;
-    Ok(prepared)
+/// Checks the gaps that single languages have needed while the grading was prepared, which runs only the assignment's own code.
+pub(super) fn check_languages(grade: &Grade, confinement: &Confinement) -> Result<(), CliError> {
+    confinement.gaps().iter().filter(|gap| gap.language.is_some()).try_for_each(|gap| go_on_with(grade, gap))
 }
 
-fn go_on_without(grade: &Grade, why: &str) -> Result<(), CliError> {
-    if grade.allow_unconfined {
-        message!("warning: submissions run with all your rights, because this system cannot confine them: {why}");
+fn go_on_with(grade: &Grade, gap: &Gap) -> Result<(), CliError> {
+    // Writing cases runs only the assignment's own code.
+    if grade.cases {
         return Ok(());
     }
+
+    let (dangers, why) = (gap.dangers(), &gap.why);
+    let submissions = gap.language.map_or("submissions".to_owned(), |name| format!("submissions in {name}"));
+    if grade.allow_unconfined {
+        message!("warning: {submissions} {dangers}, because this system cannot confine them: {why}");
+        return Ok(());
+    }
+
+    let cure = match gap.language {
+        Some(name) => format!("Install {name} from the system's packages or from conda-forge."),
+        None => "Grade on a machine with a recent Linux.".to_owned(),
+    };
     Err(CliError::wrong(format!(
-        "no submission was graded, because this system cannot confine them: {why}\n\
-         A submission could read and change all your files. Grade on a machine with a recent Linux.\n\
-         In a container or a virtual machine that has nothing to steal, go on with --allow-unconfined."
+        "no submission was graded, because this system cannot confine {submissions}: {why}\n\
+         {cure}\n\
+         In a container or a virtual machine that has nothing to steal, go on with --allow-unconfined: {submissions} then {dangers}."
     )))
 }

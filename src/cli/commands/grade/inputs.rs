@@ -124,6 +124,9 @@ impl Inputs {
         if let Some(metadata) = metadata.as_ref().filter(|_| grade.roster.is_some()) {
             add_gradescope(&mut roster, &read_roster(files, metadata)?).map_err(wrong)?;
         }
+        if let Some(deadline) = &grade.deadline {
+            roster.forget_common_due_date(deadline);
+        }
         for note in &roster.notes {
             message!("note: {name}, {note}");
         }

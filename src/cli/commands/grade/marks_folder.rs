@@ -6,7 +6,6 @@ use crate::files::sink::try_writing;
 use crate::files::source::InputFiles;
 use crate::output::message;
 use pessimist_course::assignments::Assignment;
-use pessimist_course::grading::Report;
 use pessimist_course::{ADJUSTMENTS, Adjustments, RECORD, Record, keep_private};
 use pessimist_trace::shown;
 use std::collections::BTreeMap;
@@ -49,7 +48,7 @@ impl<'a> MarksFolder<'a> {
     pub fn replace(
         &self,
         inputs: &InputFiles,
-        reports: Vec<Report>,
+        files: BTreeMap<String, Vec<u8>>,
         mut record: Record,
         separator: char,
     ) -> Result<(), CliError> {
@@ -58,9 +57,9 @@ impl<'a> MarksFolder<'a> {
         let outdated = earlier_paths.filter(|path| *path != SIMILAR && is_within(path));
         let mut wanted: BTreeMap<String, Option<Vec<u8>>> = outdated.map(|path| (path.to_owned(), None)).collect();
         record.files.extend(self.earlier.files.get(SIMILAR).map(|hash| (SIMILAR.to_owned(), hash.clone())));
-        for Report { path, text } in reports {
-            record.add_file(&path, text.as_bytes());
-            wanted.insert(path, Some(text.into_bytes()));
+        for (path, content) in files {
+            record.add_file(&path, &content);
+            wanted.insert(path, Some(content));
         }
 
         // An old file passes its permissions on to the new one. Some file systems have none.

@@ -17,13 +17,13 @@ use crate::error::{CliError, Exit};
 use crate::files::folders::source_folder;
 use crate::files::sink::{try_writing, write_file};
 use crate::invocation::Invocation;
-use crate::output::{CommandPrinter, message, print};
+use crate::output::{message, print};
 use crate::progress::{Progress, pool};
 use clap::{Args, ValueEnum};
-use confinement::{confinement, prepare_confined};
+use confinement::{check_languages, confinement};
 use inputs::{Inputs, read_memos};
 use marking::{Marking, cleaning_up};
-use pessimist_course::grading::{BuiltOnce, CASE, Grader, Marked, Moment, Outcome, deadline};
+use pessimist_course::grading::{BuiltOnce, CASE, Grader, Marked, Moment, deadline};
 use pessimist_course::{
     Bases, Cases, ClassEvidence, ClassGrader, Copies, Evidence, Graded, Submission, Unmarked, WholeGrading,
     create_private_files, default_work_folder, is_in_part, keep_private, own_program,
@@ -91,7 +91,7 @@ pub struct Grade {
     /// Keep build files in this folder, to make the next grading faster [default: a temporary folder]
     #[arg(long, value_name = "DIR")]
     pub work: Option<PathBuf>,
-    /// Go on if the system cannot confine the submissions. They can then read and change all that you can, so use it only in a container
+    /// Go on if the system cannot confine the submissions, with as much confinement as works. They may then read and change all that you can, so use it only in a container
     #[arg(long)]
     pub allow_unconfined: bool,
     /// Grade only part i of n into the file of --out, to share a class among n machines; see merge
@@ -219,13 +219,14 @@ fn grade_copies(
     }
     let pool = pool(grade.jobs)?;
     let template = sources.map(template).transpose()?;
-    let attempt = || {
+    let prepare = || -> Result<ClassGrader<'_>, CliError> {
         let definitions = inputs.definition.as_ref().zip(template.as_ref());
         let cases = Cases::new(&inputs.folder, &inputs.submissions);
         let prepared = pool.install(|| ClassGrader::prepare(&grader, definitions, server(), folders, cases));
-        prepared.inspect_err(|_| bar.clear())
+        let prepared = prepared.inspect_err(|_| bar.clear()).map_err(CliError::wrong)?;
+        check_languages(grade, &grader.confinement).inspect_err(|_| bar.clear())?;
+        Ok(prepared)
     };
-    let prepare = || prepare_confined(grade, &grader.confinement, attempt);
     if grade.cases {
         let grader = prepare()?;
         let written = in_parallel(Some(&pool), folders.len(), &|index| {
@@ -236,15 +237,13 @@ fn grade_copies(
     }
     let marking = Marking::resume(grade, &grader, inputs, &share.submissions)?;
     let class = prepare()?;
-    let (marked, evidence): (Vec<Marked>, Vec<Evidence>) =
-        marking.finish(&class, folders, &pool, bar).into_iter().unzip();
+    let mut results = marking.finish(&class, folders, &pool, bar);
+    class.withhold_after_impossible_test(&mut results);
+    let (marked, evidence): (Vec<Marked>, Vec<Evidence>) = results.into_iter().unzip();
     bar.clear();
 
     // The reasons come first, because the same trouble can prevent the writing.
     let exit = report_withheld(&marked);
-    if exit == Exit::Met {
-        warn_about_failed_tests(inputs, &marked);
-    }
     let graded = marked.iter().zip(folders).filter(|(marked, _)| marked.withheld.is_none());
     let bases = graded.map(|(marked, folder)| (marked.name.clone(), class.basis(folder))).collect();
     let evidence = marked.iter().map(|marked| marked.name.clone()).zip(evidence).collect();
@@ -279,24 +278,6 @@ pub fn report_withheld(marked: &[Marked]) -> Exit {
     }
     message!("Remove the cause, and grade again. For your own assignment,  pessimist assignment check  says more.");
     Exit::Wrong
-}
-
-/// In a teacher's own assignment, a test that nobody passes may have a mistake itself.
-fn warn_about_failed_tests(inputs: &Inputs, marked: &[Marked]) {
-    let Some(folder) = inputs.definition.as_ref().and_then(|definition| definition.path.as_ref()) else { return };
-    let is_passed = |index: usize| marked.iter().any(|it| it.outcomes.get(index) == Some(&Outcome::Passed));
-    let exam = inputs.assignment.exam;
-    let Some(index) = (0..exam.len()).find(|index| !is_passed(*index)) else { return };
-    // Gradescope grades each submission alone.
-    if marked.len() > 1 {
-        let check = CommandPrinter::default().command(&["assignment", "check", &folder.to_string_lossy()]);
-        let test = &exam[index];
-        message!(
-            "warning: no submission passes {}: {}\nTo see whether your solution does:  {check}",
-            test.scenario,
-            test.name
-        );
-    }
 }
 
 fn write_marks(

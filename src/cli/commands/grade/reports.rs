@@ -82,8 +82,9 @@ pub(super) fn write_reports(inputs: &InputFiles, folder: &Path, graded: &Graded)
 
     let bases = with_kept(&graded.bases, &marks.earlier.bases, &kept);
     let evidence = with_kept(&graded.evidence, &marks.earlier.evidence, &kept);
-    reports.extend(replay_files(&book, &evidence));
-    marks.replace(inputs, reports, Record::new(book.as_json(), bases, evidence), graded.separator())?;
+    let mut files = replay_files(&book, &evidence);
+    files.extend(reports.into_iter().map(|report| (report.path, report.text.into_bytes())));
+    marks.replace(inputs, files, Record::new(book.as_json(), bases, evidence), graded.separator())?;
 
     adjusted.warnings.iter().for_each(|line| message!("warning: {}", shown(line)));
     note_differences(&marks.earlier, graded, &kept);

@@ -3,6 +3,7 @@
 mod go;
 mod raft;
 mod rounds;
+mod subject;
 
 use crate::error::{CliError, Exit, exit_after};
 use crate::invocation::Invocation;
@@ -10,11 +11,9 @@ use crate::output::{CommandPrinter, message, print};
 use crate::shell::quoted;
 use clap::Args;
 use pessimist_check::Ruling;
-use pessimist_course::assignments::How;
 use pessimist_course::{
     AssignmentFolder, Command, Hints, PROGRAM_CONDITIONS, PublicTest, SETTINGS, Settings, Tested, Tester,
     assignment_tests, copied_scenarios, has_hidden_tests, is_program, misnamed_files, own_tests, serve,
-    start_as_graded,
 };
 use pessimist_explore::{Conclusion, Scorecard};
 use pessimist_maelstrom::{has_go_tests, raft_in};
@@ -23,6 +22,7 @@ use rounds::{Results, failure_text, take_all};
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use subject::{Subject, describe_limits};
 
 /// The rows of a small terminal, without the one for its prompt.
 const ROWS: usize = 23;
@@ -98,7 +98,8 @@ pub fn test(invocation: &Invocation, test: &Test) -> Result<Exit, CliError> {
     let copies = copied_scenarios(folder, &all);
     let tests = chosen(all, test.only.as_deref())?;
     let tester = tester(test, named, settings.hints);
-    let results = take_all(&tester, &tests, named)?;
+    let (subject, program) = Subject::start(folder, named, settings.assignment.is_some())?;
+    let results = take_all(&tester, &tests, &subject, program)?;
     print_end(test, named, &results)?;
     let mut card = scorecard(&results);
     let Some(name) = &settings.assignment else { return Ok(exit_after(&card)) };
@@ -111,12 +112,12 @@ pub fn test(invocation: &Invocation, test: &Test) -> Result<Exit, CliError> {
     let unneeded = tester.unneeded_code(ours.as_ref());
     unneeded.iter().try_for_each(|note| print(&hung("NOTE  ", &pessimist_trace::shown(note)).join("\n")))?;
     let mut refusals = tester.refusals(ours.as_ref());
-    if refusals.is_empty() && named.is_none() {
-        let passed =
-            results.finished.iter().find(|(test, tested)| *tested == Tested::Passed && test.how != How::Explore);
-        match start_as_graded(folder, passed.map(|(test, _)| test.scenario.as_str())) {
-            Ok(()) => pessimist_course::record_version(folder),
-            Err(why) => refusals.push(why),
+    if let Subject::Graded(graded) = &subject {
+        let mut findings = results.finished.iter().filter_map(|(_, tested)| tested.finding());
+        findings.find_map(|it| describe_limits(&it.to_string())).iter().try_for_each(|note| print(note))?;
+        refusals.extend(graded.written_files());
+        if refusals.is_empty() {
+            pessimist_course::record_version(folder);
         }
     }
     if refusals.is_empty() {
@@ -152,7 +153,8 @@ fn test_assignment(test: &Test, named: Option<&str>) -> Result<Exit, CliError> {
     let program = Some(named.unwrap_or(&solution));
     let all = folder.assignment.exam.iter().map(|it| PublicTest::new(it.name.to_owned(), it.scenario, it.how));
     let tests = chosen(all.collect(), test.only.as_deref())?;
-    let results = take_all(&tester(test, program, Hints::default()), &tests, program)?;
+    let (subject, started) = Subject::start(&test.folder, program, false)?;
+    let results = take_all(&tester(test, program, Hints::default()), &tests, &subject, started)?;
     print_end(test, program, &results)?;
     Ok(exit_after(&scorecard(&results)))
 }

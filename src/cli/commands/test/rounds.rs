@@ -1,13 +1,13 @@
 //! Runs tests in two rounds, so that a mistake does not wait for the long tests before it. The first round has the short tests, and the
 //! first seeds of each sweep. The second has the rest, and ends at a mistake.
 
-use crate::error::{CliError, Exit};
+use super::subject::Subject;
+use crate::error::CliError;
 use crate::output::print;
 use crate::progress::Progress;
 use pessimist_course::assignments::How;
 use pessimist_course::{Finding, PublicTest, Tested, Tester};
 use pessimist_program::Program;
-use std::path::Path;
 
 pub struct Results<'a> {
     pub finished: Vec<(&'a PublicTest, Tested)>,
@@ -16,28 +16,19 @@ pub struct Results<'a> {
 }
 
 /// Runs the tests, and prints a line for each up to the first mistake. No line follows that mistake, so that it stays on the screen.
-pub fn take_all<'a>(tester: &Tester, tests: &'a [PublicTest], named: Option<&str>) -> Result<Results<'a>, CliError> {
-    crate::termination::watch();
-    let path = named.map_or(tester.folder, Path::new);
-    let start = || {
-        let started = match named {
-            Some(command) if !path.exists() => Program::from_command(command),
-            _ => Program::open(path),
-        };
-        started.map_err(|error| CliError::Message(Exit::Broken, error.to_string()))
-    };
-    let mut program = start()?;
-    if let Some(advice) = program.slow_library(path) {
-        print(&format!("NOTE  {}", advice.replace('\n', "\n      ")))?;
-    }
-
+pub fn take_all<'a>(
+    tester: &Tester,
+    tests: &'a [PublicTest],
+    subject: &Subject,
+    mut program: Program,
+) -> Result<Results<'a>, CliError> {
     let bar = Progress::counting(tests.len() as u64, "tests");
     let mut table = Table { tests, results: vec![None; tests.len()], printed: 0, has_mistake: false };
     for (index, test) in tests.iter().enumerate() {
         // After a mistake the program starts anew, because one that has hung too often is not asked again.
         if let [.., Some(Tested::Failed(_))] = table.results[..index] {
             drop(program);
-            program = start()?;
+            program = subject.start_again()?;
         }
         bar.set_message(test.name.clone());
         if let Some(tested) = bar.ticking(|| tester.begin(&program, test, !table.has_mistake)) {

@@ -1,11 +1,12 @@
 //! The rights that a process gives up on Linux. Landlock guards the files: <https://docs.kernel.org/userspace-api/landlock.html>.
 //! A seccomp filter refuses the calls that Landlock does not see, or sees only on recent kernels.
 
-use super::{Access, Stage};
+use super::{FileRights, Request, Stage};
 use landlock::{
-    ABI, Access as _, AccessFs, AccessNet, CompatLevel, Compatible, Ruleset, RulesetAttr, RulesetCreatedAttr,
-    RulesetError, Scope, path_beneath_rules,
+    ABI, Access as _, AccessFs, AccessNet, CompatLevel, Compatible, Ruleset, RulesetAttr, RulesetCreated,
+    RulesetCreatedAttr, RulesetError, Scope, path_beneath_rules,
 };
+use pessimist_program::file_name;
 use seccompiler::{
     BpfProgram, SeccompAction, SeccompCmpArgLen, SeccompCmpOp, SeccompCondition, SeccompFilter, SeccompRule,
 };
@@ -23,36 +24,68 @@ const NEWEST: ABI = ABI::V10;
 const SYSTEM: &str = "/usr /bin /lib /lib64 /nix/store /home/linuxbrew/.linuxbrew /dev/random /dev/urandom /proc/self/status \
                       /etc/ld.so.cache /etc/ssl/openssl.cnf /etc/pki/tls/openssl.cnf /etc/crypto-policies";
 
-pub(super) fn give_up_rights(access: &Access, secret: &[String]) -> Result<(), String> {
-    restrict_files(access, secret).map_err(|_| "it lacks Landlock, which needs Linux 6.2 or later".to_owned())?;
-    if access.stage != Stage::Build {
+pub(super) fn give_up_rights(request: &Request) -> Result<(), String> {
+    if request.rights.files != FileRights::All {
+        restrict_files(request).map_err(|error| match error {
+            RulesetError::HandleAccesses(_) => "it lacks Landlock, which needs Linux 6.2 or later".to_owned(),
+            other => format!("its kernel refuses Landlock: {other}"),
+        })?;
+    }
+    if request.access.stage != Stage::Build && !request.rights.has_all_calls {
         restrict_calls().map_err(|error| format!("its calls cannot be filtered with seccomp: {error}"))?;
     }
     Ok(())
 }
 
-fn restrict_files(access: &Access, secret: &[String]) -> Result<(), RulesetError> {
-    let secret: Vec<PathBuf> = secret.iter().filter_map(|path| fs::canonicalize(path).ok()).collect();
-    let wanted = SYSTEM.split_whitespace().chain(access.readable.iter().map(String::as_str));
-    let readable = wanted.filter_map(|path| fs::canonicalize(path).ok()).flat_map(|path| without(&path, &secret));
-    let writable = access.writable.iter().map(String::as_str).chain(["/dev/null"]);
+fn restrict_files(Request { access, secret, rights }: &Request) -> Result<(), RulesetError> {
+    let mut secret: Vec<PathBuf> = secret.iter().filter_map(|path| fs::canonicalize(path).ok()).collect();
+    let named = SYSTEM.split_whitespace().chain(access.readable.iter().map(String::as_str));
+    let mut wanted: Vec<PathBuf> = named.map(PathBuf::from).chain(further_libraries()).collect();
+    if rights.files == FileRights::Reading {
+        wanted.push("/".into());
+        // The arguments of the grading can have its secret.
+        secret.push("/proc".into());
+    }
 
-    // Each right that a ruleset handles is refused, unless a rule gives it back.
-    Ruleset::default()
-        .set_compatibility(CompatLevel::HardRequirement)
-        .handle_access(AccessFs::from_all(OLDEST))?
-        .set_compatibility(CompatLevel::BestEffort)
-        .handle_access(AccessFs::from_all(NEWEST))?
-        .handle_access(AccessNet::from_all(NEWEST))?
-        .scope(Scope::from_all(NEWEST))?
-        .create()?
+    let readable =
+        wanted.iter().filter_map(|path| fs::canonicalize(path).ok()).flat_map(|path| without(&path, &secret));
+    let writable = access.writable.iter().map(String::as_str).chain(["/dev/null"]);
+    let writing = AccessFs::from_all(NEWEST) & !AccessFs::MakeChar & !AccessFs::MakeBlock;
+    create_ruleset(access.stage)?
         .add_rules(path_beneath_rules(readable, AccessFs::from_read(NEWEST)))?
-        .add_rules(path_beneath_rules(
-            writable,
-            AccessFs::from_all(NEWEST) & !AccessFs::MakeChar & !AccessFs::MakeBlock,
-        ))?
+        .add_rules(path_beneath_rules(writable, writing))?
         .restrict_self()
         .map(drop)
+}
+
+/// Returns a ruleset that refuses each right which no rule gives back.
+fn create_ruleset(stage: Stage) -> Result<RulesetCreated, RulesetError> {
+    let without_scopes = || {
+        Ruleset::default()
+            .set_compatibility(CompatLevel::HardRequirement)
+            .handle_access(AccessFs::from_all(OLDEST))?
+            .set_compatibility(CompatLevel::BestEffort)
+            .handle_access(AccessFs::from_all(NEWEST))?
+            .handle_access(AccessNet::from_all(NEWEST))
+    };
+
+    // RHEL 9 is reported to refuse a scope that its version of Landlock should have: <https://github.com/tukaani-project/xz/issues/199>.
+    // Kernels before 6.12 have no scopes at all. The filter refuses sockets and the usual calls for signals in any case.
+    without_scopes()?.scope(Scope::from_all(NEWEST))?.create().or_else(|error| {
+        let created = without_scopes()?.create()?;
+        if stage == Stage::Trial {
+            eprintln!("files are confined, but the kernel refuses Landlock's scope for signals: {error}");
+        }
+        Ok(created)
+    })
+}
+
+/// Returns the shared libraries in the folders of `LD_LIBRARY_PATH`. Those folders can have other files too.
+fn further_libraries() -> Vec<PathBuf> {
+    let folders = std::env::var_os("LD_LIBRARY_PATH").unwrap_or_default();
+    let entries = std::env::split_paths(&folders).filter_map(|folder| fs::read_dir(folder).ok()).flatten().flatten();
+    let is_library = |path: &PathBuf| path.is_file() && file_name(path).split('.').skip(1).any(|part| part == "so");
+    entries.map(|entry| entry.path()).filter(is_library).collect()
 }
 
 /// Returns the files and folders that make up `path` without the secret ones. Landlock can only allow a folder with all that is below it.

@@ -24,7 +24,7 @@ impl Toolchain {
                 Ok(Toolchain::around(node.into()))
             }
             Language::Go => {
-                let root = PathBuf::from(printed(Command::new(Tool::Go.find()?).args(["env", "GOROOT"]))?);
+                let root = PathBuf::from(printed(installed_go()?.args(["env", "GOROOT"]))?);
                 Ok(Toolchain::installed_in(&root, "go", &["bin", "go.env", "lib", "pkg", "src", "VERSION"]))
             }
             _ => java(),
@@ -40,11 +40,14 @@ impl Toolchain {
         Ok(Toolchain::installed_in(Path::new(&root), "rustc", &["bin", "lib"]))
     }
 
-    /// Returns a program with the libraries beside its folder `bin`.
+    /// Returns a program with the libraries beside its folder `bin`. Conda has the settings of OpenSSL there too.
     fn around(program: PathBuf) -> Toolchain {
         let file = fs::canonicalize(&program).unwrap_or_else(|_| program.clone());
         let root = file.ancestors().nth(2).unwrap_or(&file);
-        Toolchain { files: vec![root.join("lib"), root.join("lib64"), file.clone()], program }
+        Toolchain {
+            files: vec![root.join("lib"), root.join("lib64"), root.join("ssl/openssl.cnf"), file.clone()],
+            program,
+        }
     }
 
     fn installed_in(root: &Path, name: &str, parts: &[&str]) -> Toolchain {
@@ -52,6 +55,13 @@ impl Toolchain {
         toolchain.files.extend(parts.iter().map(|part| root.join(part)));
         toolchain
     }
+}
+
+/// Returns the command for Go. In the folder of a module that needs a later version, Go would otherwise download that.
+fn installed_go() -> Result<Command, String> {
+    let mut go = Command::new(Tool::Go.find()?);
+    go.current_dir(std::env::temp_dir());
+    Ok(go)
 }
 
 fn python() -> Result<Toolchain, String> {

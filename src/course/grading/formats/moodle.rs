@@ -10,6 +10,7 @@
 //! | replaces a comment by any other text in its column, even an empty one | leave out all further columns but the name |
 //! | reads UTF-8 with commas by default, and skips a byte order mark | write that, whatever the roster has |
 //! | skips a grade that is locked | name these students |
+//! | skips a grade of 0, in version 5.3 (`locallib.php`, line 196) | name these students |
 //! | has its own maximum, and skips a grade above it | scale the points, and write the maximum for a bonus above it |
 //! | looks a grade up among the items of a scale, which can be numbers | write no file for a scale |
 //! | changes only the participant of a row | write a row for each member of a team |
@@ -62,6 +63,7 @@ impl MoodleImport {
 
         import.notes.extend(scale.describe("the assignment", "Moodle"));
         import.notes.extend(imported.iter().filter_map(|(entry, _)| describe_limit(book, scale, entry)));
+        import.notes.extend(describe_zeros(book, scale, imported.iter().map(|(entry, _)| *entry)));
         import.notes.extend(describe_dates(imported.iter().map(|(_, cells)| *cells)));
 
         let [identifier, grade, modified] = &first.headings;
@@ -110,6 +112,19 @@ fn describe_limit(book: &Gradebook<'_>, scale: Scale, entry: &Entry) -> Option<S
         "{} has {points} of {ours} points, but gets {maximum} in Moodle, which accepts no more",
         label(entry)
     ))
+}
+
+/// Names the students whose grade is 0.
+fn describe_zeros<'a>(
+    book: &Gradebook<'_>,
+    scale: Scale,
+    entries: impl Iterator<Item = &'a Entry>,
+) -> Option<String> {
+    let names: Vec<&str> = entries.filter(|entry| grade_for(scale, book.points(entry)) == 0.0).map(label).collect();
+    if names.is_empty() {
+        return None;
+    }
+    Some(format!("Moodle 5.3 does not import a grade of 0, so enter it there by hand for: {}", names.join("; ")))
 }
 
 /// Says what to do if Moodle will take rows for outdated, because it cannot read their dates.

@@ -4,9 +4,9 @@
 use crate::assignment_folder::Exam;
 use crate::grading::exam::{Task, sit_in};
 use crate::grading::examiner::{Examiner, Steps};
-use crate::grading::sandbox::{Ended, command_line, leashed, run_with_leash};
+use crate::grading::sandbox::{Ended, leashed, run_with_leash};
 use crate::lab::Lab;
-use pessimist_program::{Program, with_program};
+use pessimist_program::{Launcher, PATIENCE, Program, kept_variables, launch, with_program};
 use pessimist_scenario::Registry;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -46,8 +46,8 @@ impl Server {
         let mut command = Command::new(self.words.first().ok_or("there is no command for the exam")?);
         command.args(&self.words[1..]).current_dir(folder);
         // A job gets no other variable of the teacher.
-        command.envs(std::env::var_os("PATH").map(|path| ("PATH", path)));
-        command.env("PESSIMIST_PATIENCE", self.patience.div_ceil(STEPS_PER_TEST).max(2).to_string());
+        command.envs(kept_variables());
+        command.env(PATIENCE, self.patience.div_ceil(STEPS_PER_TEST).max(2).to_string());
         run_with_leash(&command, &format!("{}\n", json!(job)), patience)
     }
 }
@@ -80,5 +80,5 @@ pub fn serve() -> Result<(), String> {
 }
 
 fn start(name: &str, words: &[String]) -> Result<Program, String> {
-    Program::from_command(&command_line(&leashed(name, words))).map_err(|error| error.to_string())
+    launch(Launcher::isolated(Path::new(name), &leashed(name, words), Vec::new())).map_err(|error| error.to_string())
 }

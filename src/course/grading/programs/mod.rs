@@ -1,34 +1,38 @@
 //! Grades a class in which some students hand in programs in Python, JavaScript, Go or Java.
 //!
 //! Each test has its own process of `pessimist`, under the limits of `sandbox.rs`. That process holds the scenario and the seeds, judges the
-//! run, and starts the student's program, which is confined: it sees only its steps, its toolchain and its own sources.
+//! run, and starts the student's program, which is confined: it sees only its steps, its toolchain and its own files.
 
+mod as_graded;
 mod copy;
+mod files;
 mod job;
 mod solution;
 mod tools;
 
-pub use copy::start_as_graded;
+pub use as_graded::AsGraded;
 pub use job::serve;
 
 use super::cases::Cases;
 use super::control::{Control, MAKE_ROOM, Started, Withheld, WorkingTests, is_lack_of_space};
 use super::evidence::Evidence;
 use super::examiner::{Case, Caught, own_scenarios};
-use super::gradebook::Marked;
-use super::grader::{Grader, Reference, name_of};
+use super::gradebook::{Marked, Outcome};
+use super::grader::{Grader, RUST, Reference, name_of};
 use super::record::Basis;
 use crate::assignment_folder::AssignmentFolder;
 use crate::assignment_folder::solution::Solution;
+use crate::assignments::Test;
 use crate::lab::proofs::PROGRAM_CONDITIONS;
 use crate::programs::files::read_text;
-use crate::programs::folder::{is_program, program_sources, sources_with_provided};
+use crate::programs::folder::{is_program, program_sources};
 use crate::programs::rules::{changed_files, refusals, unneeded_code};
 use crate::programs::versions::{Version, rust_version, version_at_home};
 use crate::similarity::SourceText;
 use copy::CleanCopy;
+use files::ProgramFiles;
 use job::Server;
-use pessimist_program::Language;
+use pessimist_program::{Language, edited_library};
 use solution::BuiltSolution;
 use std::cell::OnceCell;
 use std::collections::BTreeMap;
@@ -83,7 +87,7 @@ impl<'a> ClassGrader<'a> {
         }
         let built: Vec<PathBuf> = submissions.iter().filter(|it| Self::needs_cargo(grader, it)).cloned().collect();
         if !built.is_empty() {
-            grader.prepare(&built)?;
+            grader.confinement.fit(RUST, &|| grader.prepare(&built))?;
         }
         Ok(class)
     }
@@ -141,6 +145,35 @@ impl<'a> ClassGrader<'a> {
             marked.parts.retain(|part| part.name != Caught::PART);
         }
         Ok((marked, evidence))
+    }
+
+    /// Withholds the marks of all who have taken a teacher's test that nobody passes, if the assignment's solution fails it too.
+    pub fn withhold_after_impossible_test(&self, results: &mut [(Marked, Evidence)]) {
+        let Some(test) = self.impossible_test(results) else { return };
+        // Students read this reason, so it has nothing of the failure.
+        let why = format!("nobody passes {}, and the assignment's own solution fails it too", test.scenario);
+        for result in results.iter_mut().filter(|(marked, _)| !marked.outcomes.is_empty()) {
+            *result = (Marked::withheld(&result.0.name, &why), Evidence::default());
+        }
+    }
+
+    fn impossible_test(&self, results: &[(Marked, Evidence)]) -> Option<&'static Test> {
+        let programs = self.programs.as_ref().filter(|programs| programs.folder.path.is_some())?;
+        let tested: Vec<&[Outcome]> =
+            results.iter().map(|(marked, _)| &marked.outcomes[..]).filter(|it| !it.is_empty()).collect();
+
+        let exam = self.grader.assignment.exam;
+        let is_passed = |test: usize| tested.iter().any(|outcomes| outcomes.get(test) == Some(&Outcome::Passed));
+        let doubted: Vec<usize> = (0..exam.len()).filter(|&test| exam[test].points > 0 && !is_passed(test)).collect();
+        if tested.is_empty() || doubted.is_empty() {
+            return None;
+        }
+
+        (self.grader.say)("trying the tests that nobody passes with the assignment's solution".to_owned());
+        let solution = programs.start_solution(programs.solutions.first()?.language).ok()?;
+        let fails =
+            |test: &usize| self.grader.take(&*solution, *test, solution.patience()).outcome != Outcome::Passed;
+        doubted.into_iter().find(fails).map(|test| &exam[test])
     }
 
     /// Names the version with which a program does not compile or start. Fails if it did at home, with a newer one.
@@ -214,12 +247,13 @@ impl Programs {
             let name = language.name();
             (grader.say)(format!("preparing {name}"));
             versions.extend(Version::installed(language).map(|version| (name, version)));
-            let sample = vec![(language.main_file().to_owned(), template.plain_solution(language)?)];
+            let sources = vec![(language.main_file().to_owned(), template.plain_solution(language)?)];
+            let sample = ProgramFiles::from_sources(language, sources);
             let started = tools.find(language).and_then(|()| {
                 if language == Language::Python {
                     tools.compile_python_library();
                 }
-                CleanCopy::start(&tools, &server, language, sample).map(drop)
+                grader.confinement.fit(name, &|| CleanCopy::start(&tools, &server, sample.clone()).map(drop))
             });
             started.map_err(|why| {
                 if is_lack_of_space(&why) {
@@ -249,7 +283,11 @@ impl Programs {
     fn start_solution(&self, language: Language) -> Started<'_> {
         let solution = self.solution_in(language).or(self.solutions.first()).ok_or("there is none")?;
         let sources = solution.sources.iter().cloned().chain(self.folder.answer_file()).collect();
-        Ok(Box::new(CleanCopy::start(&self.tools, &self.server, solution.language, sources)?))
+        Ok(Box::new(CleanCopy::start(
+            &self.tools,
+            &self.server,
+            ProgramFiles::from_sources(solution.language, sources),
+        )?))
     }
 
     /// Starts the solution in a language, or else another correct program in that language.
@@ -258,7 +296,7 @@ impl Programs {
             return self.start_solution(language);
         }
         let sources = vec![(language.main_file().to_owned(), self.template.plain_solution(language)?)];
-        Ok(Box::new(CleanCopy::start(&self.tools, &self.server, language, sources)?))
+        Ok(Box::new(CleanCopy::start(&self.tools, &self.server, ProgramFiles::from_sources(language, sources))?))
     }
 
     /// Checks that the rules which have refused a submission for these reasons accept the solution.
@@ -274,7 +312,7 @@ impl Programs {
         self.solutions.first().is_some_and(|solution| !solution.mistakes.is_empty())
     }
 
-    /// Copies the sources and starts them once; returns `None` if they are rejected.
+    /// Copies the files and starts the program once; returns `None` if they are rejected.
     fn start(&self, submission: &Path, notes: &mut Vec<String>) -> Result<Option<CleanCopy<'_>>, String> {
         let is_proof = self.folder.is_proof();
         let (language, _) = program_sources(submission)?;
@@ -284,8 +322,11 @@ impl Programs {
             None if is_proof => return Err(format!("the protocol of this proof is not in {}", language.name())),
             _ => solution.map_or(&[], Solution::given),
         };
-        let (_, mut sources) = sources_with_provided(submission, given)?;
-        sources.retain(|(path, _)| !is_proof && given.iter().all(|(other, _)| other != path));
+        let mut files = match is_proof {
+            true => ProgramFiles::from_sources(language, given.to_vec()),
+            false => ProgramFiles::from_copy(submission, given)?,
+        };
+        let sources: Vec<SourceText> = files.sources.iter().filter(|file| !given.contains(file)).cloned().collect();
         let rules = self.folder.rules(language);
         let refusals = refusals(&rules, language, &sources);
         if !refusals.is_empty() {
@@ -294,14 +335,14 @@ impl Programs {
         }
         notes.extend(unneeded_code(&rules, language, &sources));
         notes.extend(changed_files(&rules, submission));
-        sources.extend_from_slice(given);
+        notes.extend(edited_library(submission));
         if is_proof {
             let text = read_text(&submission.join(PROGRAM_CONDITIONS));
             let text =
                 text.map_err(|_| format!("expected the conditions in {PROGRAM_CONDITIONS}, found no such file"))?;
-            sources.push((PROGRAM_CONDITIONS.to_owned(), text));
+            files.sources.push((PROGRAM_CONDITIONS.to_owned(), text));
         }
-        CleanCopy::start(&self.tools, &self.server, language, sources).map(Some)
+        CleanCopy::start(&self.tools, &self.server, files).map(Some)
     }
 }
 

@@ -16,15 +16,15 @@ use std::sync::Mutex;
 pub(super) struct BuiltSolution {
     server: Server,
     language: Language,
-    solution: Built,
+    solution: Trusted,
     /// Each mistake, with its description.
-    mistakes: Vec<(String, Built)>,
+    mistakes: Vec<(String, Trusted)>,
     /// The case of each mistake. It takes seconds, and many students get the same one. It is empty until an attempt succeeds.
     cases: Vec<Mutex<String>>,
 }
 
 /// A program in a folder that is no neighbour of the grading's other files.
-struct Built {
+struct Trusted {
     folder: PrivateFolder,
     /// The command that starts it.
     words: Vec<String>,
@@ -32,12 +32,12 @@ struct Built {
     _launcher: Launcher,
 }
 
-impl Built {
-    fn new(tools: &Tools, language: Language, sources: &[SourceText]) -> Result<Built, String> {
+impl Trusted {
+    fn new(tools: &Tools, language: Language, sources: &[SourceText]) -> Result<Trusted, String> {
         let folder = write_program(language, sources)?;
-        let launcher = tools.build(language, folder.path())?;
+        let launcher = tools.build(language, folder.path(), false)?;
         let words = tools.trusted_words(language, &launcher)?;
-        Ok(Built { folder, words, _launcher: launcher })
+        Ok(Trusted { folder, words, _launcher: launcher })
     }
 }
 
@@ -46,13 +46,13 @@ impl BuiltSolution {
         let Solution { language, sources, mistakes, .. } = solution;
         let build = |index: usize| {
             let mistake = &mistakes[index];
-            let built = Built::new(tools, *language, &mistake.sources);
+            let built = Trusted::new(tools, *language, &mistake.sources);
             Ok((mistake.description.clone(), built.map_err(|why| format!("it {}: {why}", mistake.description))?))
         };
         Ok(BuiltSolution {
             server: server.clone(),
             language: *language,
-            solution: Built::new(tools, *language, sources)?,
+            solution: Trusted::new(tools, *language, sources)?,
             mistakes: in_parallel(None, mistakes.len(), &build).into_iter().collect::<Result<_, String>>()?,
             cases: mistakes.iter().map(|_| Mutex::default()).collect(),
         })

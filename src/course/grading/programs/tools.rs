@@ -3,12 +3,11 @@
 use crate::assignment_folder::solution::write_program;
 use crate::grading::confinement::toolchains::{Toolchain, output};
 use crate::grading::confinement::{Access, Confinement, Stage};
-use pessimist_program::{Language, Launcher};
-use pessimist_trace::files::{create_private_folder, user_folder};
+use pessimist_program::{Language, Launcher, Preparation, go_cache};
 use std::collections::BTreeMap;
 use std::env::consts::EXE_SUFFIX;
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::process::Command;
 use std::sync::Arc;
 
@@ -21,7 +20,7 @@ const COMPILE_LIBRARY: &str = "import importlib.util, marshal, sys; \
 
 /// The languages that have been found on this machine.
 pub(super) struct Tools {
-    confinement: Arc<Confinement>,
+    pub confinement: Arc<Confinement>,
     /// By the name of the language.
     toolchains: BTreeMap<&'static str, Toolchain>,
     /// The name and the content of a file. Grading starts a program dozens of times, and the program cannot save this file itself.
@@ -64,8 +63,8 @@ impl Tools {
         self.toolchains.get(language.name()).ok_or_else(|| format!("{} was not found", language.name()))
     }
 
-    /// Compiles the program in a folder, if its language needs that.
-    pub fn build(&self, language: Language, folder: &Path) -> Result<Launcher, String> {
+    /// Compiles the program in a folder, if its language needs that. `is_lenient` is as in [`Preparation`].
+    pub fn build(&self, language: Language, folder: &Path, is_lenient: bool) -> Result<Launcher, String> {
         let toolchain = self.toolchain(language)?;
         if let Some((name, bytecode)) = self.bytecode.as_ref().filter(|_| language == Language::Python) {
             let cache = folder.join("__pycache__");
@@ -75,17 +74,20 @@ impl Tools {
             }
         }
 
-        Launcher::with_compiler(folder, &|build| {
-            let access = Access::new(Stage::Build, build).reading(&toolchain.files).reading(&[folder]);
+        let compiler = |build: &Path| {
+            let access =
+                Access::new(language.name(), Stage::Build, build).reading(&toolchain.files).reading(&[folder]);
             if language == Language::Java {
                 let javac = toolchain.program.with_file_name(format!("javac{EXE_SUFFIX}"));
                 return self.confinement.command(access, &javac);
             }
-            let cache = go_cache().unwrap_or_else(|| build.join("cache"));
-            let mut go = self.confinement.command(access.writing(&cache), &toolchain.program);
-            go.env("GOCACHE", cache).env("GOTOOLCHAIN", "local").env("CGO_ENABLED", "0");
+            let mut go = self.confinement.command(access.writing(&go_cache(build)), &toolchain.program);
+            // A student's `go.mod` must not make Go download anything.
+            go.envs([("GOTOOLCHAIN", "local"), ("GOPROXY", "off"), ("GOWORK", "off"), ("CGO_ENABLED", "0")]);
+            go.env("GOMODCACHE", build.join("modules"));
             go
-        })
+        };
+        Launcher::from_path(folder, Preparation { compiler: Some(&compiler), is_lenient })
     }
 
     /// Returns the command for a program of the assignment itself, which needs no confinement.
@@ -108,25 +110,13 @@ impl Tools {
         temporary: &Path,
     ) -> Result<Vec<String>, String> {
         let mut words = self.trusted_words(language, launcher)?;
-        // With the word `graded`, a library accepts all that earlier ones have accepted, so that marks do not change.
-        match language {
-            Language::Python => words.insert(1, "-Xgraded".to_owned()),
-            Language::JavaScript => words.push("--graded".to_owned()),
-            Language::Java => {
-                let options = ["-XX:-UsePerfData".to_owned(), format!("-Djava.io.tmpdir={}", temporary.display())];
-                words.splice(1..1, options);
-            }
-            _ => {}
+        if language == Language::Java {
+            words.splice(1..1, ["-XX:-UsePerfData".to_owned(), format!("-Djava.io.tmpdir={}", temporary.display())]);
         }
 
-        let access = Access::new(Stage::Program, temporary).reading(&self.toolchain(language)?.files);
+        let access =
+            Access::new(language.name(), Stage::Program, temporary).reading(&self.toolchain(language)?.files);
         let access = access.reading(&[folder]).reading(launcher.build_folder().as_slice());
         Ok([self.confinement.prefix(access), words].concat())
     }
-}
-
-/// Returns the folder in which Go keeps its compiled standard library. It is not the one of the teacher's own programs.
-fn go_cache() -> Option<PathBuf> {
-    let folder = user_folder("XDG_CACHE_HOME", ".cache")?.join("go");
-    create_private_folder(&folder).ok().map(|()| folder)
 }

@@ -4,12 +4,13 @@
 //! the parts of a status with ` - `. Only an extension has a date, after the words of `userextensiondate`, which end with a colon in the
 //! languages that we read.
 
-use super::decimal;
 use super::keys::{participant, words};
 use super::platforms::pattern;
 use super::table::{Column, Columns, Row};
+use super::{Moment, Roster, deadline, decimal};
 use regex::Regex;
 use serde::{Deserialize, Serialize};
+use std::cmp::Reverse;
 use std::sync::LazyLock;
 
 static YEAR: LazyLock<Regex> = LazyLock::new(|| pattern(r"\d{4}"));
@@ -75,6 +76,34 @@ impl MoodleRow {
     }
 }
 
+impl Roster {
+    /// Forgets the assignment's own due date, which is no extension. If anybody has an override, Moodle writes it into all other rows.
+    pub fn forget_common_due_date(&mut self, class_deadline: &Moment) {
+        let rows = self.students.iter().filter_map(|student| student.moodle.as_ref());
+        let dates: Vec<Option<Moment>> = rows.map(|row| deadline(row.due.as_ref()?).ok()).collect();
+
+        // The teacher's deadline shows which date that is. Otherwise it is the one that most rows have, and of two the earlier one.
+        let instant = |date: &Option<Moment>| date.as_ref().map(|date| date.instant);
+        let rank = |date: &&Option<Moment>| {
+            let count = dates.iter().filter(|other| instant(other) == instant(date)).count();
+            (instant(date) == Some(class_deadline.instant), count, Reverse(instant(date)))
+        };
+        let Some(Some(common)) = dates.iter().max_by_key(rank) else { return };
+        if common.instant <= class_deadline.instant {
+            return;
+        }
+
+        let rows = self.students.iter_mut().filter_map(|student| student.moodle.as_mut());
+        for (row, _) in rows.zip(&dates).filter(|(_, date)| instant(date) == Some(common.instant)) {
+            row.due = None;
+        }
+        self.notes.push(format!(
+            "no due date is in more rows than {}, so that is the assignment's own, and no extension; --deadline counts instead",
+            common.text()
+        ));
+    }
+}
+
 impl ImportCells {
     fn read(columns: &Columns, headings: &Row, row: &Row) -> Option<ImportCells> {
         let identifier = row.cells.iter().position(|cell| participant(cell).is_some())?;
@@ -126,4 +155,31 @@ fn modified_column(columns: &Columns, headings: &Row) -> Option<usize> {
 
 fn is_among(cell: &str, known: &[&str]) -> bool {
     known.contains(&words(cell).concat().as_str())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Returns the day in November of each student's own due date, or 0.
+    fn own_days(days: &[u32], deadline_day: u32) -> Vec<u32> {
+        let mut text = "Identifier,Full name,Status,Due date\n".to_owned();
+        for (index, day) in days.iter().enumerate() {
+            let due = if *day == 0 { String::new() } else { format!("2026-11-{day:02} 23:59") };
+            text += &format!("Participant {index},Name {index},Submitted,{due}\n");
+        }
+
+        let mut roster = Roster::read(text.as_bytes()).unwrap();
+        roster.forget_common_due_date(&deadline(&format!("2026-11-{deadline_day:02}")).unwrap());
+        let dates = roster.students.into_iter().map(|student| student.moodle.unwrap().due);
+        dates.map(|date| date.map_or(0, |date| date[8..10].parse().unwrap())).collect()
+    }
+
+    #[test]
+    fn the_due_date_of_the_assignment_is_no_extension() {
+        assert_eq!(own_days(&[16, 9, 9, 9], 2), [16, 0, 0, 0]);
+        assert_eq!(own_days(&[16, 9], 2), [16, 0]);
+        assert_eq!(own_days(&[16, 16, 9], 9), [16, 16, 9], "most of the class has an extension");
+        assert_eq!(own_days(&[16, 0, 0], 2), [16, 0, 0], "the assignment has no due date");
+    }
 }

@@ -11,6 +11,7 @@
 use super::keys::{Key, words};
 use super::platforms::{CANVAS, MOODLE};
 use super::{Roster, Student};
+use crate::grading::submissions::archive_stem;
 
 /// Returns the keys of a team's name in the roster or in a folder, the more precise one first.
 pub(super) fn keys_of(team: &str) -> Vec<Key> {
@@ -42,7 +43,7 @@ impl Student {
 }
 
 impl Roster {
-    /// Marks the students without a folder whose work can be in the folder of a team. Returns the reasons, each once.
+    /// Marks the students without a folder whose work can be in the folder of a team, or in one that belongs to nobody. Returns the reasons, each once.
     pub(crate) fn add_doubts(&mut self, folders: &[String], assigned: &[Option<usize>]) -> Vec<String> {
         const HELP: &str = "if it is a team's, add a column \"group\" with the team of each student to the roster; \
                             otherwise name it in a column \"folder\"";
@@ -58,6 +59,7 @@ impl Roster {
             Some((Key::MoodleParticipant(MOODLE.captures(folder)?.get(2)?.as_str().to_owned()), folder.clone()))
         };
         let unlisted: Vec<(Key, String)> = unlisted.filter_map(numbered).collect();
+        let for_all = for_all.or_else(|| self.describe_stray(folders, assigned));
         let mut reasons = Vec::new();
         for (student, _) in self.students.iter_mut().zip(assigned).filter(|(_, folder)| folder.is_none()) {
             let own = unlisted.iter().find(|(key, _)| student.team.is_empty() && student.keys.contains(key));
@@ -70,6 +72,18 @@ impl Roster {
             }
         }
         reasons
+    }
+
+    /// Describes the folders that fit no student, if there are any.
+    fn describe_stray(&self, folders: &[String], assigned: &[Option<usize>]) -> Option<String> {
+        let stems: Vec<String> = folders.iter().map(|name| archive_stem(name).unwrap_or(name).to_owned()).collect();
+        let is_stray =
+            |(index, students): (usize, &Vec<usize>)| students.is_empty() && !assigned.contains(&Some(index));
+
+        // Students read this reason, so it does not name the folders.
+        let reason = "a folder belongs to nobody in the roster, and may have this student's work; \
+                      name it in a column \"folder\", or move it away";
+        self.candidates(&stems).iter().enumerate().any(is_stray).then(|| reason.to_owned())
     }
 }
 
@@ -97,7 +111,7 @@ mod tests {
         for name in ["RD 2_11*", "Ramp;D 2_11*"] {
             assert_eq!(assigned(WORKSHEET, &["Red_13*", name, "Default group*"]).unwrap(), "0012");
         }
-        assert_eq!(assigned(WORKSHEET, &["Red_13*", "Green 14_14*"]).unwrap(), "00--");
+        assert_eq!(assigned(WORKSHEET, &["Red_13*", "Green 14_14*"]).unwrap(), "00??");
         assert_eq!(
             assigned("Identifiant,Groupe\nParticipant11,Red\nParticipant13,Blue\n", &["Red_13*"]).unwrap(),
             "0-"
@@ -107,12 +121,18 @@ mod tests {
     }
 
     #[test]
+    fn nobody_gets_0_points_while_a_folder_belongs_to_nobody() {
+        assert_eq!(assigned("login\nada\nbo\n", &["bo"]).unwrap(), "-0");
+        assert_eq!(assigned("login\nada\nbo\n", &["bo", "adaalder1"]).unwrap(), "?0");
+    }
+
+    #[test]
     fn the_number_of_a_participant_counts_only_with_the_name() {
         let older = ["Red-Bo Birch_12*_", "Red-Participant_11*_", "Cy C├⌐dar_13*"];
         assert_eq!(assigned(WORKSHEET, &older).unwrap(), "102-");
         assert_eq!(assigned("ID,Status\nTeilnehmer/in11,\n", &["Teilnehmerin_11*"]).unwrap(), "0");
         let without_teams = WORKSHEET.replace("Group\n", "Room\n");
-        assert_eq!(assigned(&without_teams, &["Team 13_13*", "Ann Alder_11*"]).unwrap(), "1-?-");
+        assert_eq!(assigned(&without_teams, &["Team 13_13*", "Ann Alder_11*"]).unwrap(), "1???");
     }
 
     #[test]

@@ -1,13 +1,18 @@
 //! Finds the copies of an assignment in a student's folder, and reads the files that grading uses.
 
+use super::data::{Data, describe_left_out, is_of_program, read_data};
 use super::listing::{Listing, split, without_end};
+use super::single_files::is_source;
+use super::spelling::as_in_code;
 use crate::assignments::Assignment;
 use crate::grading::{CASE, memo};
 use crate::lab::proofs::{CONDITIONS, PROGRAM_CONDITIONS};
 use crate::programs::folder::{SETTINGS, Settings};
 use crate::programs::imports::follow_imports;
 use crate::programs::misnamed::{misnamed, with_plain_extension};
+use crate::programs::tokens::{Kind, tokens};
 use crate::programs::versions::TESTED_WITH;
+use crate::rust_tokens::rust_tokens;
 use crate::similarity::SourceText;
 use crate::skeletons::test_list::{TEST_LIST, TestList};
 use pessimist_program::Language;
@@ -41,6 +46,10 @@ pub(super) struct Place {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Content {
     pub files: BTreeMap<String, String>,
+    /// The other files that the code can need, as they are.
+    pub data: Data,
+    /// The notes about such files that are past a limit.
+    pub left_out: Vec<String>,
     pub notes: Vec<String>,
     /// The listed paths of the files that are left out because they cannot be read.
     pub unreadable: Vec<String>,
@@ -96,7 +105,31 @@ impl Place {
                 content.add(listing, path, name.to_owned());
             }
         }
+        content.respell_sources();
+        self.read_data(listing, &mut content);
         Ok(content)
+    }
+
+    /// Adds all other files of a program, or those among the sources of a crate. Elsewhere in a crate, a file could instruct cargo.
+    fn read_data(&self, listing: &Listing, content: &mut Content) {
+        let is_wanted = |within: &str| match self.language {
+            None => within.starts_with("src/") && without_end(within, ".rs").is_none(),
+            Some(language) => {
+                let is_source = Language::from_file(Path::new(within)) == Some(language);
+                is_of_program(within) && !is_source && !is_main_file(within) && within != LIBRARY
+            }
+        };
+        let wanted: Vec<(&str, &str)> = listing
+            .below(&self.root)
+            .filter(|(_, within)| is_wanted(within) && !content.files.contains_key(*within))
+            .collect();
+
+        let code = content.code();
+        let wanted: Vec<(&str, String)> =
+            wanted.into_iter().map(|(path, name)| (path, as_in_code(name, &code))).collect();
+        let (data, left_out) = read_data(listing, &wanted, content.files.keys().map(String::as_str));
+        content.data = data;
+        content.left_out = describe_left_out(&left_out, &code);
     }
 
     fn read_scenarios(&self, listing: &Listing, content: &mut Content) {
@@ -179,8 +212,7 @@ impl Place {
     ) -> Result<(), String> {
         let mut paths = BTreeMap::new();
         for (path, within) in listing.below(&self.root) {
-            let is_main = Language::ALL.iter().any(|it| it.main_file().eq_ignore_ascii_case(within));
-            if is_main || Language::from_file(Path::new(within)) != Some(language) {
+            if is_main_file(within) || Language::from_file(Path::new(within)) != Some(language) {
                 continue;
             }
 
@@ -221,19 +253,41 @@ impl Place {
         imported.into_iter().flatten().map(|(_, text)| text).chain(others).collect()
     }
 
-    /// Returns whether the sources are the skeleton of an assignment, so that the student's work must be elsewhere.
+    /// Returns whether the sources are the skeleton of an assignment, apart from comments, so that the student's work must be elsewhere.
     pub fn is_untouched(&self, content: &Content, skeletons: &[SourceText]) -> bool {
         let main = &content.files[self.language.map_or(LIBRARY, |language| language.main_file())];
         // The first condition is the promise, which the student was given.
         let conditions = content.files.get(CONDITIONS).or(content.files.get(PROGRAM_CONDITIONS));
         let has_conditions = conditions.is_some_and(|text| conditions_in(text).len() > 1);
+        let code = |source: &str| code_of(self.language, source);
         let has_change =
-            skeletons.iter().any(|(path, text)| content.files.get(path).is_some_and(|own| own.trim() != text.trim()));
-        !has_conditions && !has_change && skeletons.iter().any(|(_, skeleton)| skeleton.trim() == main.trim())
+            skeletons.iter().any(|(path, text)| content.files.get(path).is_some_and(|own| code(own) != code(text)));
+
+        let main = code(main);
+        !has_conditions && !has_change && !main.is_empty() && skeletons.iter().any(|(_, text)| code(text) == main)
     }
 }
 
 impl Content {
+    /// Returns the texts of all sources.
+    pub fn code(&self) -> String {
+        self.files.iter().filter(|(path, _)| is_source(path)).map(|(_, text)| format!("{text}\n")).collect()
+    }
+
+    /// Gives each source the name by which the others know it.
+    fn respell_sources(&mut self) {
+        let code = self.code();
+        let sources: Vec<String> = self.files.keys().filter(|path| is_source(path)).cloned().collect();
+        for path in sources {
+            let respelt = as_in_code(&path, &code);
+            if !self.files.contains_key(&respelt)
+                && let Some(text) = self.files.remove(&path)
+            {
+                self.files.insert(respelt, text);
+            }
+        }
+    }
+
     /// Adds a file that the copy can do without.
     fn add(&mut self, listing: &Listing, path: &str, name: String) {
         match listing.text(path) {
@@ -244,6 +298,20 @@ impl Content {
             }
         }
     }
+}
+
+fn is_main_file(path: &str) -> bool {
+    Language::ALL.iter().any(|language| language.main_file().eq_ignore_ascii_case(path))
+}
+
+/// Returns the words and signs of a source, without its comments. Strings are left out too, because Python has comments in them.
+fn code_of(language: Option<Language>, source: &str) -> String {
+    let Some(language) = language else {
+        let code: Vec<&str> = source.lines().filter(|line| !line.trim_start().starts_with("//")).collect();
+        return rust_tokens(&code.join("\n")).map_or(source.to_owned(), |tokens| tokens.to_string());
+    };
+    let code = tokens(language, source).into_iter().filter(|token| token.kind != Kind::Text);
+    code.map(|token| token.text).collect::<Vec<_>>().join(" ")
 }
 
 /// Returns a path in the spelling of the modules that it consists of; `None` if a name is no module.

@@ -112,6 +112,22 @@ impl Listing {
         read_text(&file).map_err(|error| error.to_string())
     }
 
+    /// Returns the size of a listed file in bytes; `None` if it cannot be read.
+    pub fn size(&self, path: &str) -> Option<u64> {
+        match self.packed.get(&self.files[path]) {
+            Some(content) => Some(content.as_ref().ok()?.len() as u64),
+            None => Some(self.own_file(&self.files[path]).ok()?.metadata().ok()?.len()),
+        }
+    }
+
+    /// Reads a listed file as it is.
+    pub fn bytes(&self, path: &str) -> Option<Vec<u8>> {
+        match self.packed.get(&self.files[path]) {
+            Some(content) => content.clone().ok(),
+            None => fs::read(self.own_file(&self.files[path]).ok()?).ok(),
+        }
+    }
+
     /// Follows links to a plain file. A link must stay within the bounds, because it could lead to the files of the teacher or of others.
     pub fn own_file(&self, file: &Path) -> Result<PathBuf, String> {
         let file = file.canonicalize().map_err(|error| error.to_string())?;
@@ -128,10 +144,20 @@ pub(super) fn expected_plain_file() -> String {
 
 /// Returns the names and paths in a folder, in order.
 pub(super) fn entries(folder: &Path) -> std::io::Result<Vec<(String, PathBuf)>> {
-    let named = |entry: fs::DirEntry| (entry.file_name().to_string_lossy().into_owned(), entry.path());
+    let named = |entry: fs::DirEntry| (name_from_bytes(entry.file_name().as_encoded_bytes()), entry.path());
     let mut entries = fs::read_dir(folder)?.map(|entry| entry.map(named)).collect::<Result<Vec<_>, _>>()?;
     entries.shared_sort();
     Ok(entries)
+}
+
+/// Reads the name of a file. A byte that is not UTF-8 becomes a code such as `%FC`, so that different names stay different.
+pub(crate) fn name_from_bytes(bytes: &[u8]) -> String {
+    let mut name = String::new();
+    for chunk in bytes.utf8_chunks() {
+        name += chunk.valid();
+        name.extend(chunk.invalid().iter().map(|byte| format!("%{byte:02X}")));
+    }
+    name
 }
 
 /// Returns whether a name is no student's work, such as `.git` or the file `._lib.rs` that a Mac adds to an archive.

@@ -4,28 +4,32 @@
 //! were read. If a folder has no submission or several different ones, it gets a reason instead of 0 points.
 
 mod copy;
+pub(super) mod data;
 mod generated;
 mod listing;
 mod packed;
 mod single_files;
+mod spelling;
 mod ungraded;
 #[cfg(any(unix, windows))]
 mod zip;
 
 use super::gradebook::Marked;
+use super::parts::hash;
 use super::roster::{GRADESCOPE_METADATA, is_from_platform, without_copy_suffix};
-use super::{CASE, name_of, write};
+use super::{CASE, name_of};
 use crate::assignment_folder::{AssignmentFolder, OWN_PREFIX};
 use crate::assignments::Assignment;
 use crate::programs::folder::SETTINGS;
 use crate::similarity::SourceText;
 use copy::{Content, Place, places};
-pub(super) use listing::archive_stem;
+use data::Data;
 use listing::{Listing, entries, is_added};
+pub(super) use listing::{archive_stem, name_from_bytes};
 use packed::zip_stem;
 use pessimist_node::{SharedSort, SortedSet};
 use pessimist_program::Language;
-use pessimist_trace::files::PrivateFolder;
+use pessimist_trace::files::{PrivateFolder, write_with_folders};
 use single_files::{is_single_source, is_source, take_attempts};
 use std::collections::BTreeMap;
 use std::io;
@@ -42,6 +46,7 @@ pub struct Submission {
     /// The place for the student's case, next to the crate or the program.
     pub case_path: PathBuf,
     pub(super) files: BTreeMap<String, String>,
+    pub(super) data: Data,
     /// Notes about files and copies that grading does not use.
     pub notes: Vec<String>,
     /// The one of these notes that names the work which is not graded.
@@ -197,7 +202,7 @@ impl HandedIn {
             let name = student.name.clone();
             let original = submissions.iter().find(|it| Some(it.name.as_str()) == without_copy_suffix(&name));
             match (student.read(assignment, &skeletons), original) {
-                (Ok(copy), Some(original)) if copy.files == original.files => {
+                (Ok(copy), Some(original)) if copy.digest() == original.digest() => {
                     unmarked.push(Unmarked { name, why: format!("it is an identical copy of {}", original.name) })
                 }
                 (Ok(submission), _) => submissions.push(submission),
@@ -220,7 +225,8 @@ impl StudentFolder {
         let ungraded = describe_ungraded(&place.main, is_skeleton, &content, &ungraded);
 
         place.drop_former_tests(&self.listing, assignment, &mut content);
-        let mut notes = [self.listing.remarks.clone(), self.listing.notes.clone(), content.notes].concat();
+        let mut notes =
+            [self.listing.remarks.clone(), self.listing.notes.clone(), content.notes, content.left_out].concat();
         notes.extend(ungraded.clone());
         if let Some(named) = place.assignment.as_ref().filter(|named| !is_name_of(assignment, named)) {
             notes.push(format!("it names the assignment {named}, and is graded as {}", assignment.name));
@@ -228,7 +234,14 @@ impl StudentFolder {
         let deeper = Some(self.listing.folder.join(&place.root)).filter(|it| !place.root.is_empty() && it.is_dir());
         let beside = || self.listing.folder.join(format!("{}{CASE}", self.listing.prefix));
         let case_path = deeper.map_or_else(beside, |folder| folder.join(CASE));
-        Ok(Submission { name: self.name.clone(), case_path, files: content.files, notes, ungraded })
+        Ok(Submission {
+            name: self.name.clone(),
+            case_path,
+            files: content.files,
+            data: content.data,
+            notes,
+            ungraded,
+        })
     }
 
     /// Returns the copy to grade, or the reason if that needs a guess.
@@ -339,6 +352,34 @@ fn why_empty(listing: &Listing) -> String {
 }
 
 impl Submission {
+    /// Reads a student's own folder as grading would. The notes are those about the files that are left out.
+    pub(super) fn from_own_folder(folder: &Path) -> Result<Submission, String> {
+        let listing =
+            Listing::read(folder).map_err(|why| format!("{} cannot be graded, because {why}", folder.display()))?;
+        let place = places(&listing).into_iter().find(|place| place.root.is_empty());
+        let Content { files, data, left_out, .. } = place.ok_or_else(|| why_empty(&listing))?.read(&listing)?;
+        Ok(Submission {
+            name: "own".to_owned(),
+            case_path: folder.join(CASE),
+            files,
+            data,
+            notes: left_out,
+            ungraded: None,
+        })
+    }
+
+    /// Iterates over the paths and the contents of all files that grading uses.
+    fn all_files(&self) -> impl Iterator<Item = (&String, &[u8])> {
+        let texts = self.files.iter().map(|(path, text)| (path, text.as_bytes()));
+        texts.chain(self.data.iter().map(|(path, content)| (path, &content[..])))
+    }
+
+    /// Returns a hash of these files.
+    pub(super) fn digest(&self) -> String {
+        let hashes: String = self.all_files().map(|(path, content)| hash(path) + &hash(content)).collect();
+        hash(hashes)
+    }
+
     pub fn has_case(&self) -> bool {
         self.files.contains_key(CASE)
     }
@@ -365,9 +406,10 @@ impl Copies {
         for (index, submission) in submissions.iter().enumerate() {
             // Two names can be the same on this file system.
             let folder = parent.path().join(index.to_string()).join(&submission.name);
-            for (path, text) in &submission.files {
+            for (path, content) in submission.all_files() {
                 let path = folder.join(path);
-                write(&path, text).map_err(|error| format!("{} cannot be written: {error}", path.display()))?;
+                write_with_folders(&path, content)
+                    .map_err(|error| format!("{} cannot be written: {error}", path.display()))?;
             }
             folders.push(folder);
         }

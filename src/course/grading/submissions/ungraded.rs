@@ -4,6 +4,7 @@
 //! ungraded, unless its text is graded or was handed out.
 
 use super::copy::{Content, Place};
+use super::data::is_named_in;
 use super::listing::{Listing, archive_stem, split, without_end};
 use super::single_files::is_source;
 use crate::assignments::Assignment;
@@ -45,6 +46,11 @@ pub(super) fn ungraded_files(
     let known: BTreeSet<&str> = texts.map(str::trim).collect();
 
     let mut paths = unknown_work(listing, &known);
+    let code = content.code();
+    paths.retain(|path| {
+        let is_passed_on = path.strip_prefix(&place.root).is_some_and(|within| content.data.contains_key(within));
+        !(is_passed_on && is_named_in(&code, path))
+    });
     paths.shared_sort_by_key(|path| (archive_stem(path).is_none(), !is_source(path), path.matches('/').count()));
     paths
 }

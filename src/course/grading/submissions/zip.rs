@@ -1,7 +1,8 @@
-//! Reads a student's zip archive into memory. Nothing is unpacked, and only the files that grading can use are decompressed.
+//! Reads a student's zip archive into memory. Nothing is unpacked, and only as many files are decompressed as grading can use.
 
+use super::data::{LONGEST_PATH, MOST_BYTES, folders_above, smallest};
 use super::generated::is_generated;
-use super::listing::{LARGEST_FILE, MOST_FILES, PackedFiles, expected_plain_file, is_added, split};
+use super::listing::{LARGEST_FILE, MOST_FILES, PackedFiles, expected_plain_file, is_added, name_from_bytes, split};
 use super::single_files::is_used;
 use crate::programs::versions::TESTED_WITH;
 use crate::skeletons::test_list::TEST_LIST;
@@ -18,10 +19,8 @@ const LARGEST_CONTENT: u64 = 16 << 20;
 /// Maximum number of entries with those that tools have made. Our choice: more than a large environment of conda has.
 const MOST_ENTRIES: usize = 10 * MOST_FILES;
 
-/// Maximum length of a path in bytes. Common file systems accept a name of this length, so the copy for grading can be written.
-const LONGEST_PATH: usize = 255;
-
 const DAMAGED: &str = "is damaged, or is no zip";
+const NO_ROOM: &str = "the archive has too many other files";
 
 type Archive = ZipSliceArchive<Vec<u8>>;
 type Entries<'a> = BTreeMap<String, ZipFileHeaderRecord<'a>>;
@@ -42,7 +41,8 @@ pub(super) fn read(path: &Path) -> Result<PackedFiles, String> {
     let mut files = PackedFiles::new();
     let mut total_bytes = 0;
     for (path, entry) in &entries {
-        if let Some(why) = why_skipped(path, entry) {
+        let skipped = if is_needed(path) { why_unreadable(path, entry) } else { Some(NO_ROOM.to_owned()) };
+        if let Some(why) = skipped {
             files.insert(path.clone(), Err(why));
             continue;
         }
@@ -55,6 +55,12 @@ pub(super) fn read(path: &Path) -> Result<PackedFiles, String> {
     }
 
     check_paths(&files)?;
+
+    // An archive can have two copies of the work. If one of these files is damaged, the program may not need it.
+    let others = entries.iter().filter(|(path, entry)| !is_needed(path) && why_unreadable(path, entry).is_none());
+    for (path, entry) in smallest(others.map(|it| (it.1.uncompressed_size_hint(), it)), 2 * MOST_BYTES) {
+        files.insert(path.clone(), decompress(&archive, entry));
+    }
     Ok(files)
 }
 
@@ -80,16 +86,6 @@ fn entries(archive: &Archive) -> Result<Entries<'_>, String> {
         }
     }
     Ok(entries)
-}
-
-/// Reads the name of an entry. A byte that is not UTF-8 becomes a code such as `%FC`, so that different names stay different.
-fn name_from_bytes(bytes: &[u8]) -> String {
-    let mut name = String::new();
-    for chunk in bytes.utf8_chunks() {
-        name += chunk.valid();
-        name.extend(chunk.invalid().iter().map(|byte| format!("%{byte:02X}")));
-    }
-    name
 }
 
 /// Removes the files that systems and tools have added.
@@ -120,10 +116,6 @@ fn path_within(written: &str) -> Option<String> {
     (!is_outside).then(|| names.join("/"))
 }
 
-fn folders_above(path: &str) -> impl Iterator<Item = &str> {
-    path.match_indices('/').map(|(end, _)| &path[..end])
-}
-
 /// Refuses a source that is also the folder of another file. Its copy could not be written, which would stop the whole grading.
 fn check_paths(files: &PackedFiles) -> Result<(), String> {
     let sources = files.iter().filter(|(_, content)| content.is_ok()).map(|(path, _)| path.to_lowercase());
@@ -134,12 +126,15 @@ fn check_paths(files: &PackedFiles) -> Result<(), String> {
     }
 }
 
-/// Returns the reason if an entry is listed, but not decompressed.
-fn why_skipped(path: &str, entry: &ZipFileHeaderRecord) -> Option<String> {
+/// Returns whether grading itself reads such a file, and does not only pass it on to the program.
+fn is_needed(path: &str) -> bool {
     let (_, name) = split(path);
-    if !is_used(name) && ![TEST_LIST, TESTED_WITH].iter().any(|known| known.eq_ignore_ascii_case(name)) {
-        Some("grading does not use such a file".to_owned())
-    } else if path.len() > LONGEST_PATH || path.contains(char::is_control) {
+    is_used(name) || [TEST_LIST, TESTED_WITH].iter().any(|known| known.eq_ignore_ascii_case(name))
+}
+
+/// Returns the reason if an entry must not be decompressed.
+fn why_unreadable(path: &str, entry: &ZipFileHeaderRecord) -> Option<String> {
+    if path.len() > LONGEST_PATH || path.contains(char::is_control) {
         Some(format!("expected a path of at most {LONGEST_PATH} bytes, without control characters"))
     } else if entry.mode().is_symlink() || entry.uncompressed_size_hint() > LARGEST_FILE {
         Some(expected_plain_file())
