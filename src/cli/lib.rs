@@ -120,7 +120,10 @@ fn dispatch(invocation: Invocation, command: Option<arguments::Command>, ascii: 
     };
     match command {
         List(list) => list::list(&invocation, &list),
-        Run(run) => run::run(&invocation.with_log(&run.logs.more, &run.promises.promise).start(&run.bin)?, &run),
+        Run(mut run) => {
+            run.ascii |= ascii;
+            run::run(&invocation.with_log(&run.logs.more, &run.promises.promise).start(&run.bin)?, &run)
+        }
         View(mut view) => {
             view.ascii |= ascii;
             view::view(&invocation.with_log(&view.logs.more, &view.promises.promise).start(&view.bin)?, &view)

@@ -1,12 +1,14 @@
 //! Output on the terminal and to files, and commands in it that the user can paste into a shell.
 
-use crate::arguments::COMMANDS_WITH_BIN;
+use crate::arguments::{COMMANDS_WITH_BIN, Color};
 use crate::error::CliError;
 use crate::files::sink::write_file;
 use crate::files::source::InputFiles;
 use crate::shell::{quoted, quoted_program};
+use pessimist_report::diagram::Medium;
+use pessimist_trace::COLUMNS;
 use serde_json::Value;
-use std::io::{self, ErrorKind, Write};
+use std::io::{self, ErrorKind, IsTerminal, Write};
 use std::path::Path;
 
 /// Standard output. If its reader has stopped, as `head` does, the rest is discarded. So the command still ends with its true status.
@@ -31,6 +33,21 @@ impl Write for StandardOutput {
 pub fn print(text: &str) -> Result<(), CliError> {
     let line = format!("{}\n", text.trim_end_matches('\n'));
     Ok(StandardOutput.write_all(line.as_bytes())?)
+}
+
+/// Maximum width of a diagram on a wide terminal. Longer lines are hard to read. Our choice.
+const WIDEST_DIAGRAM: usize = 120;
+
+/// Returns how diagrams are drawn on standard output. A file or a pipe gets ASCII in 80 columns, unless colour is forced.
+pub fn medium(color: Color, is_ascii: bool) -> Medium {
+    let has_colour = color.is_used_on(&io::stdout());
+    let columns =
+        terminal_size::terminal_size_of(io::stdout()).map_or(COLUMNS, |(columns, _)| usize::from(columns.0));
+    Medium {
+        columns: columns.clamp(COLUMNS * 3 / 4, WIDEST_DIAGRAM),
+        is_ascii: is_ascii || !(has_colour || io::stdout().is_terminal()),
+        has_colour,
+    }
 }
 
 /// Prints a line to standard error. Unlike `eprintln!`, it does not panic if that is closed or full.

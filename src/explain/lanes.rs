@@ -1,32 +1,6 @@
-//! The parts that all diagrams in a terminal share: the names above the lanes, and one line of arrows between them.
+//! The names above the lanes of a diagram.
 
-use pessimist_trace::{EventKind, cut, plain, width};
-
-/// A message on one line, between two columns.
-#[derive(Clone, Copy, Debug)]
-pub struct Stroke {
-    pub from: usize,
-    pub to: usize,
-    /// `Deliver` or `Lost`, or `Send` if the message is still in flight.
-    pub end: EventKind,
-}
-
-/// Draws arrows in ASCII over a line that has the lanes.
-pub fn draw_strokes(cells: &mut [char], strokes: &[Stroke]) {
-    for &Stroke { from, to, end } in strokes {
-        cells[from.min(to)..=from.max(to)].fill(if end == EventKind::Send { '.' } else { '-' });
-    }
-
-    for &Stroke { from, to, end } in strokes {
-        let (tip, head) = if from < to { (to - 1, '>') } else { (to + 1, '<') };
-        cells[tip] = if end == EventKind::Lost { 'x' } else { head };
-        cells[to] = '|';
-    }
-
-    for stroke in strokes {
-        cells[stroke.from] = 'o';
-    }
-}
+use pessimist_trace::{cut, plain, width};
 
 /// Shortens names to a width, so that they still differ. A name keeps its start, or else its end, or else gets its number.
 pub fn short_names(names: &[String], room: usize, mark: &str) -> Vec<String> {

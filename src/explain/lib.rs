@@ -4,10 +4,11 @@
 // Where to start reading:
 //
 // - follow a reason to its message chart: the comment at the top of `src/explain/chart/mod.rs`. `src/scenario/run/tape/` records and
-//   replays the steps, and `src/report/page/chart.js` draws in the page
+//   replays the steps, and `src/report/diagram/telling/` draws them
 // - a value is followed to its origin: `explain/why/origins/mod.rs`, `scenario/run/spread.rs`, `kernel/replacements.rs`
 #![allow(missing_docs, reason = "protocols and scenarios are not written against this crate")]
 
+mod beats;
 mod chart;
 mod conditions;
 mod counts;
@@ -22,11 +23,12 @@ mod stuck;
 mod why;
 mod words;
 
-pub use chart::{Arrow, Chart, ChartRequest, ChartRow, Glyphs, change_text};
+pub use beats::{Beat, Caption, CaptionKind, Importance};
+pub use chart::{Chart, ChartRequest, change_text};
 pub use conditions::{condition_in, goes_on, observe_facts};
 pub use counts::{facts_by_node, messages_by_kind};
 pub use events::is_repair;
-pub use lanes::{Stroke, draw_strokes, short_names};
+pub use lanes::short_names;
 pub use lists::{by_frequency, distinct, sorted_distinct};
 pub use replay::{Likeness, Replay, Tape, TapedStep, names_field};
 pub use run_index::{Commit, CutLinks, End, History, Leadership, Role, RunIndex, Status, StatusChange, Transition};
@@ -38,7 +40,7 @@ pub use story::{
 pub use stuck::{ENDS, Stall, waiting_call};
 pub use why::{
     AGES, Absence, Blame, CausalStep, Causes, Certainty, IDENTIFIERS, NeededFault, ORIGIN, Pair, RESULTS, Replayer,
-    Report, Row, STEPS, Spread, Violation, Wanted, bearing_faults, chart, is_answer, message_fields, missed_write,
+    Report, Row, Spread, Violation, Wanted, bearing_faults, chart, is_answer, message_fields, missed_write, origin,
     past_lines, whole_past, why, why_not, why_not_lines,
 };
 pub use words::{alternatives, exact_span, headed, listed, name_or_unknown};

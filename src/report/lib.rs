@@ -32,7 +32,9 @@ pub use budget::{unfinished, unfinished_run};
 pub use commands::with_variant;
 pub use film::{Film, Filmed, PageChart};
 pub use gauges::words::{content_words, full_content_words};
-pub use gauges::{Detail, Gauge, Gauges, Kind, LogEnd, LogEntry, Relation, Samples, WRONG_CLOCK, is_client, log_of};
+pub use gauges::{
+    Detail, Estimate, Gauge, Gauges, Kind, LogEnd, LogEntry, Relation, Samples, WRONG_CLOCK, is_client, log_of,
+};
 pub use moments::{booted, end_of_handler};
 pub use page::{page, page_head};
 pub use proof::counterexample::{Span, Tone, TwoStates};

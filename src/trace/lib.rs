@@ -40,8 +40,8 @@ pub use recorded::{
 pub use recorder::{Lines, Recorder, describe, json_line, log_line, recorded_log_line};
 pub use sentences::{
     NAMED, alternatives, answer_clause, as_sentence, called, event_sentence, event_text, fault_clause,
-    fault_event_text, fault_remark, fault_sentence, fault_text, has_words_for_applying, idle_fault, listed,
-    message_text, name_of, node_text, nodes_text, operation_name, own_fault_words, own_operation_name,
+    fault_event_text, fault_remark, fault_sentence, fault_text, has_words_for_applying, idle_fault, lane_name,
+    listed, message_text, name_of, node_text, nodes_text, operation_name, own_fault_words, own_operation_name,
     remembered_deliveries, request_clause, restart_of, value_text, way, with_owner, without_article,
 };
 pub use spells::{Setting, Spell, Spells, without_covered};

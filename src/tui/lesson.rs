@@ -74,7 +74,7 @@ impl Future {
                 .map(|it| it.event)
                 .collect(),
             is_unjudged: matches!(outcome_of(scenario, &opened), RunOutcome::NotJudged(_)),
-            failures: failures(scenario, &mut opened, &rulings),
+            failures: failures(scenario, &opened.judge, opened.session.as_mut(), &rulings),
             code: Code::default(),
             read_boxes: None,
             boxes_in_force: runner.iter().flat_map(|runner| runner.contracts()).map(|it| it.rules).collect(),

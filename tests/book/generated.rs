@@ -5,7 +5,7 @@
 //!   status other than 0. With `<!-- show: A .. B | C + 2 | D | head 3 -->` before the block, only some lines are shown and `...` marks
 //!   the others. This example selects the lines from one that contains A to the next one that contains B (`A .. B + 1` adds one more), a
 //!   line that contains C and the next two, a line that contains D, and the next three lines. Each part is searched after the previous
-//!   one. A part that ends within a sentence of a story goes on to the end of that sentence.
+//!   one. A row of a diagram counts as one line however long its text is, and comes with the names of the lanes.
 //! - `<!-- code: src/protocols/clocks/lamport.rs#receive -->`: the next block is this item of the source with its comments and
 //!   attributes, without hidden methods. `#` can also be followed by a selection as above, in which `...` is omitted; `#doc-example` is the first example in a
 //!   Markdown file.
@@ -16,6 +16,7 @@
 //! - `<!-- screen: raft/figure-8 80x24 G -->`: the next line shows the debugger on a screen of this size, after these keys. `⏎` is Enter.
 
 use super::copies::ChangedCopy;
+use super::selection::selected;
 use pessimist_course::Rules;
 use pessimist_testing::{pessimist, python};
 use regex::Regex;
@@ -62,8 +63,12 @@ impl Tool {
     }
 
     fn run(command: &str, folder: &Path) -> Result<Answer, String> {
+        static COLOURS: LazyLock<Regex> = LazyLock::new(|| Regex::new("\x1b\\[[0-9;]*m").unwrap());
         let words = words(command);
         let mut program = pessimist(&words);
+        // A reader has a terminal, on which diagrams are not limited to ASCII.
+        let draws = ["run", "why"].contains(&words[0].as_str());
+        program.args(["--color", "always"].iter().filter(|_| draws));
         let output = program.current_dir(folder).output().map_err(|error| error.to_string())?;
         // Ignore the error output if there is other output: it contains, for example, the duration of a search.
         // Of the standard error of a sweep, only the outcomes are the same every time.
@@ -73,7 +78,7 @@ impl Tool {
         let printed = if output.stdout.is_empty() { output.stderr } else { [output.stdout, outcomes].concat() };
         Ok(Answer {
             status: output.status.code().ok_or("it was killed")?,
-            printed: String::from_utf8(printed).map_err(|error| error.to_string())?,
+            printed: COLOURS.replace_all(&String::from_utf8(printed).map_err(|error| error.to_string())?, "").into(),
         })
     }
 
@@ -140,65 +145,6 @@ pub fn words(command: &str) -> Vec<String> {
     static WORDS: LazyLock<Regex> = LazyLock::new(|| Regex::new(r#"'([^']*)'|"([^"]*)"|(\S+)"#).unwrap());
     let of = |found: regex::Captures<'_>| (1..4).find_map(|group| found.get(group)).unwrap().as_str().to_owned();
     WORDS.captures_iter(command).map(of).collect()
-}
-
-/// Returns the selected lines, with `...` in place of the others.
-fn selected(lines: &[&str], show: Option<&str>) -> Result<Vec<String>, String> {
-    let Some(show) = show else { return Ok(lines.iter().map(|line| (*line).to_owned()).collect()) };
-    let (mut told, mut next) = (Vec::new(), 0);
-    for part in show.split(" | ") {
-        let (first, last) = range(lines, part.trim(), next)?;
-        let last = end_of_sentence(lines, last);
-        if first > next {
-            told.push("...".to_owned());
-        }
-        told.extend(lines[first..=last].iter().map(|line| (*line).to_owned()));
-        next = last + 1;
-    }
-    if next < lines.len() && lines[next..].iter().any(|line| !line.is_empty()) {
-        told.push("...".to_owned());
-    }
-    Ok(told)
-}
-
-/// Returns the line in which a sentence of a story ends. A reason that is cut off after "because" teaches nothing.
-fn end_of_sentence(lines: &[&str], mut last: usize) -> usize {
-    let is_finished = Regex::new(r"[.?!)]( +e\d+)?$").unwrap();
-    let is_further_line = Regex::new(r"^ {12}\S").unwrap();
-    let is_story_line = Regex::new(r"^ +\d+\.\d+  |^ {12}\S").unwrap();
-
-    while is_story_line.is_match(lines[last])
-        && !is_finished.is_match(lines[last])
-        && lines.get(last + 1).is_some_and(|next| is_further_line.is_match(next))
-    {
-        last += 1;
-    }
-    last
-}
-
-/// Returns the first and the last line of one part of a selection.
-fn range(lines: &[&str], part: &str, next: usize) -> Result<(usize, usize), String> {
-    let missing = |text: &str| format!("no further line contains {text:?}");
-    let find = |text: &str, from: usize| {
-        let place = lines.iter().skip(from).position(|line| line.contains(text));
-        place.map(|place| place + from).ok_or_else(|| missing(text))
-    };
-    let number = |text: &str| text.parse::<usize>().map_err(|_| format!("expected a number, found {text:?}"));
-    let (first, last) = if let Some(count) = part.strip_prefix("head ") {
-        (next, (next + number(count)?).saturating_sub(1))
-    } else if let Some((from, to)) = part.split_once(" .. ") {
-        let first = find(from.trim(), next)?;
-        let (to, more) =
-            to.rsplit_once(" + ").map_or(Ok((to, 0)), |(to, more)| number(more).map(|more| (to, more)))?;
-        (first, find(to.trim(), first + 1)? + more)
-    } else if let Some((from, more)) = part.rsplit_once(" + ") {
-        let first = find(from, next)?;
-        (first, first + number(more)?)
-    } else {
-        let first = find(part, next)?;
-        (first, first)
-    };
-    if last < lines.len() { Ok((first, last)) } else { Err(format!("{part:?} goes beyond the end")) }
 }
 
 /// Returns whether this is the name of a Rust item and not a selection: `receive`, `Storage::receive`, `enum Write`.

@@ -11,6 +11,7 @@ mod generated;
 mod prose;
 mod rules;
 mod screen;
+mod selection;
 
 use generated::Tool;
 use rayon::prelude::*;
@@ -175,7 +176,7 @@ fn each_kind_of_error_in_the_book_is_found() {
         let wrong = copied(name, change);
         assert!(wrong.iter().any(|line| line.contains(told)), "{name}: {told} is not among {wrong:#?}");
     };
-    found("console", &|text| text.replacen(" Ben receives ", " Ben finds ", 1), "the tool says");
+    found("console", &|text| text.replacen(" Ben gets ", " Ben finds ", 1), "the tool says");
     found("code", &|text| text.replacen("ctx.now()", "ctx.then()", 1), "the tool says");
     found(
         "heading",

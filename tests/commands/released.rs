@@ -34,18 +34,13 @@ fn file(name: &str, bytes: &[u8]) -> String {
     folder.join(name).display().to_string()
 }
 
-/// Joins wrapped lines into one.
-fn unwrapped(text: &str) -> String {
-    text.split_whitespace().collect::<Vec<_>>().join(" ")
-}
-
 #[test]
 fn traces_are_shown_as_they_were_recorded() {
     for (name, verdict, events) in TRACES {
         let path = format!("traces/{name}.jsonl");
         let (exit, story) = in_samples(&["run", &path]);
         assert_eq!(exit, 0, "{story}");
-        assert!(unwrapped(&story).contains(verdict), "{story}");
+        assert!(pessimist_testing::on_one_line(&story).contains(verdict), "{story}");
         assert!(story.contains(&format!("{events} events")), "{story}");
         assert_eq!(in_samples(&["run", &path, "--format", "jsonl"]), (0, trace(name)));
         let (exit, log) = in_samples(&["run", &path, "--format", "log"]);
@@ -97,7 +92,7 @@ fn a_trace_is_shown_even_if_this_release_behaves_differently() {
         let path = file(&format!("other-{number}.jsonl"), text.replacen(from, to, 1).as_bytes());
         let (exit, story) = in_samples(&["run", &path]);
         assert_eq!(exit, 0, "{story}");
-        let story = unwrapped(&story);
+        let story = pessimist_testing::on_one_line(&story);
         assert!(story.contains(why) && story.contains("states are not available"), "{story}");
         // Only a scenario that can be read shows the network.
         let is_unread = to == "titel: ";
@@ -112,7 +107,7 @@ fn a_trace_is_shown_even_if_this_release_behaves_differently() {
         );
         assert_eq!(in_samples(&["run", &path, "--format", "log"]), (0, original.clone()));
         let (exit, told) = in_samples(&["why", &path, "e46"]);
-        assert!(exit == 0 && told.contains("n3 leads term 1") && told.contains("votes for n3 in term 1"), "{told}");
+        assert!(exit == 0 && told.contains("n3 leads term 1") && told.contains("votes for n3"), "{told}");
         let (exit, same) = in_samples(&["diff", &path, "traces/forgotten-vote.jsonl"]);
         assert!(exit == 0 && same.contains("EQUAL"), "{same}");
     }
@@ -225,7 +220,7 @@ fn other_files_of_later_releases_keep_their_results() {
     ];
     for (words, result) in cases {
         let (_, output) = in_samples(words);
-        assert!(unwrapped(&output).contains(result), "{words:?}: {output}");
+        assert!(pessimist_testing::on_one_line(&output).contains(result), "{words:?}: {output}");
     }
 }
 

@@ -29,7 +29,9 @@ pub(crate) fn open(name: &str, variant: Option<&str>) -> (Scenario, RecordedRun)
 pub(crate) fn slide(scenario: &Scenario, opened: &mut RecordedRun) -> (String, bool) {
     let end = opened.session.end();
     let rulings: Vec<_> = scenario.expect.iter().map(|it| opened.judge.ruling(&it.claim, end)).collect();
-    let has_failed = failures(scenario, opened, &rulings).iter().any(|failure| failure.event.is_some());
+    let has_failed = failures(scenario, &opened.judge, opened.session.as_mut(), &rulings)
+        .iter()
+        .any(|failure| failure.event.is_some());
     (Drawing::new(scenario, opened, &rulings).slide().svg, has_failed)
 }
 

@@ -4,10 +4,12 @@ use std::ops::Range;
 use std::path::{Path, PathBuf};
 use std::{env, fs};
 
+pub mod diagram;
 mod folder;
 mod program;
 pub mod python;
 
+pub use diagram::on_one_line;
 pub use folder::Folder;
 pub use program::{as_on_unix, assert_has, finish, pessimist, printed, program};
 

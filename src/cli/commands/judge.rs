@@ -46,7 +46,16 @@ pub fn judge(invocation: &Invocation, judge: &Judge) -> Result<Exit, CliError> {
         prepared.note_record(&opened);
         print(&offer(&prepared, &opened).join("\n"))?;
     } else {
-        print(&prepared.story_with_notes(&opened, judge.verbose, judge.narrate).join("\n"))?;
+        print(
+            &prepared
+                .story_with_notes(
+                    &opened,
+                    judge.verbose,
+                    judge.narrate,
+                    crate::output::medium(invocation.color, false),
+                )
+                .join("\n"),
+        )?;
     }
     prepared.exit(&opened)
 }

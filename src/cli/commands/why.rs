@@ -5,19 +5,18 @@ use crate::arguments::{BinOption, LogFileOption, PromiseOption, Which};
 use crate::error::{CliError, Exit};
 use crate::files::input::{numbers_of_names, parse_moment};
 use crate::invocation::Invocation;
-use crate::output::{for_others, print};
+use crate::output::{for_others, medium, print};
 use crate::prepared_run::PreparedRun;
 use crate::prepared_run::changes::prepare_with_changes;
 use crate::settings::SettingOptions;
 use clap::{Args, ValueEnum};
-use pessimist_explain::{CausalStep, Chart, ChartRequest, Glyphs, past_lines, whole_past};
+use pessimist_explain::{CausalStep, Chart, ChartRequest, past_lines, whole_past};
 use pessimist_node::EventId;
-use pessimist_report::diagram::Drawing;
+use pessimist_report::diagram::{Drawing, Medium, REASON_LINES, Told};
 use pessimist_report::shown_violations;
 use pessimist_scenario::{Missing, RecordedRun, WhyNotAnswer};
 use pessimist_trace::{COLUMNS, Lines, Trace, wrap};
 use serde_json::json;
-use std::io::IsTerminal;
 
 /// Maximum number of fields for which an answer suggests a question: our choice.
 const FIELDS_TO_ASK: usize = 2;
@@ -26,7 +25,7 @@ const FIELDS_TO_ASK: usize = 2;
 pub struct Why {
     #[command(flatten)]
     pub which: Which,
-    /// An event, such as e131 or the name C.2 in the table STAMPS; a property, for the event that breaks it; or a field, such as n1.log
+    /// An event, such as e131 or a name such as C.2; a property, for the event that breaks it; or a field, such as n1.log
     /// or s2.chosen[5], for its writes [default: the event at which the run fails]
     #[arg(value_name = "EVENT|FIELD")]
     pub event: Option<String>,
@@ -74,11 +73,10 @@ pub struct ChartForm {
 }
 
 impl ChartForm {
-    pub(super) fn lines(&self, chart: &Chart) -> Vec<String> {
-        if self.narrate {
-            return chart.narrated();
-        }
-        chart.lines(if self.ascii || !std::io::stdout().is_terminal() { Glyphs::Ascii } else { Glyphs::Unicode })
+    /// Returns the lines of a diagram, which `draw` paints for standard output.
+    pub(super) fn lines(&self, invocation: &Invocation, draw: impl FnOnce(Medium) -> Told) -> Vec<String> {
+        let told = draw(medium(invocation.color, self.ascii));
+        if self.narrate { told.narrated() } else { told.lines }
     }
 }
 
@@ -119,8 +117,8 @@ pub fn why(invocation: &Invocation, why: &Why) -> Result<Exit, CliError> {
         Subject::Stall(lines) => return print(&lines.join("\n")).map(|()| Exit::Met),
     };
     let conclusions = conclusions(&prepared, &opened, id);
-    let request = ChartRequest::new(id);
-    let chart = opened.session.chart(request.within(COLUMNS, request.lines.saturating_sub(conclusions.len())));
+    let chart = opened.session.chart(ChartRequest::new(id));
+    let lines = REASON_LINES.saturating_sub(conclusions.len());
     let steps = &chart.steps;
     let trace = opened.session.trace();
     let faults: Vec<CausalStep> =
@@ -135,7 +133,10 @@ pub fn why(invocation: &Invocation, why: &Why) -> Result<Exit, CliError> {
         (WhyFormat::Svg | WhyFormat::Mermaid, Some(_)) => {
             return Err(CliError::usage("--all works only with --format text or json; `run` draws all events"));
         }
-        (WhyFormat::Text, None) => with_command([form.lines(&chart), conclusions].concat()),
+        (WhyFormat::Text, None) => {
+            let draw = |medium| Drawing::from_session(opened.session.as_mut(), "").tell_reason(&chart, lines, medium);
+            with_command([form.lines(invocation, draw), conclusions].concat())
+        }
         (WhyFormat::Text, Some(past)) => with_command(past_lines(trace, &past, &faults)),
         (WhyFormat::Json, None) => {
             let mut answer = json!({"event": id.0, "steps": steps.iter().map(step).collect::<Vec<_>>()});

@@ -11,6 +11,7 @@ use crate::prepared_run::changes::prepare_with_changes;
 use pessimist_explain::Pair;
 use pessimist_node::EventId;
 use pessimist_report::compare_stamps;
+use pessimist_report::diagram::tell_chain;
 use pessimist_trace::{Lines, Trace};
 use serde_json::json;
 
@@ -35,17 +36,18 @@ pub fn why_pair(invocation: &Invocation, why: &Why, other: &str) -> Result<Exit,
         let (_, log) = read_whole_execution(&invocation.inputs, name, &logs)?;
         let trace = log.trace().map_err(|mistake| CliError::wrong(format!("{name}: {mistake}")))?;
         let view = |at: &str| log_command(&invocation.printer, "view", name, &logs, &["--at", at]);
-        return answer(&trace, why, other, form, &view);
+        return answer(invocation, &trace, why, other, form, &view);
     }
 
     let prepared = prepare_with_changes(invocation, &why.which)?;
     let opened = prepared.open(Lines::None)?;
     prepared.note_record(&opened);
-    answer(opened.session.trace(), why, other, form, &|at| prepared.command("view", &["--at", at]))
+    answer(invocation, opened.session.trace(), why, other, form, &|at| prepared.command("view", &["--at", at]))
 }
 
 /// Prints the answer. `view` returns the command that opens the debugger at an event.
 fn answer(
+    invocation: &Invocation,
     trace: &Trace,
     why: &Why,
     other: &str,
@@ -62,7 +64,7 @@ fn answer(
     }
 
     let mut parts = vec![[numbers_of_names(&[event, other], trace), pair.answer()].concat()];
-    parts.extend(pair.chart().map(|chart| form.lines(&chart)));
+    parts.extend(pair.chart().map(|chart| form.lines(invocation, |medium| tell_chain(trace, &chart, medium))));
     // A reader of the book compares the protocol's stamps, and Pessimist's own clocks count other events.
     let are_named = named_event(event, trace).is_some() && named_event(other, trace).is_some();
     let stamps = compare_stamps(trace, pair.events).filter(|_| are_named);

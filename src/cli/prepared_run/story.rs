@@ -11,6 +11,7 @@ use pessimist_explain::{Frequency, Posed, Printed, headed};
 use pessimist_explore::{RunOutcome, Scorecard, first_violation, needed_end, outcome_of};
 use pessimist_maelstrom::Settings;
 use pessimist_node::{EventId, HandlerFailure};
+use pessimist_report::diagram::Medium;
 use pessimist_report::story::{RunSource, TerminalStory};
 use pessimist_report::{comes_up, frequency, questions};
 use pessimist_scenario::{Panic, RecordedRun, Recovery, find_critical_step, is_changed, is_plot};
@@ -102,26 +103,35 @@ impl PreparedRun {
     }
 
     /// Returns the story as `run` prints it if it asks no questions, with the notes about a trace.
-    pub fn story_with_notes(&self, opened: &RecordedRun, verbose: bool, is_narrated: bool) -> Vec<String> {
+    pub fn story_with_notes(
+        &self,
+        opened: &RecordedRun,
+        verbose: bool,
+        is_narrated: bool,
+        medium: Medium,
+    ) -> Vec<String> {
         let notes = self.notes(opened);
+        let questions = self.questions(opened);
         if is_narrated {
-            let story = self.terminal_story(opened).narrated(&self.rulings(opened), verbose);
+            let story = self.terminal_story(opened).narrated(&self.rulings(opened), verbose, &questions);
             return [notes, story, self.assumptions_note(opened), self.early_end_note(opened.into())].concat();
         }
         let head = if self.log().is_some() || self.record().is_none() { "NOTES  " } else { "RECORDED  " };
         let width = COLUMNS - head.len();
         let notes = notes.iter().flat_map(|note| note.lines()).flat_map(|line| wrap(line, width, width));
-        let mut story = self.story(opened, verbose, None);
+        let mut story = self.story(opened, verbose, &questions, medium);
         story.head.extend(headed(head, notes));
         story.lines()
     }
 
-    /// Returns the story, with the reports of violations at the end of its body. If the user is being asked, `answered` has the questions
-    /// with the answers so far.
-    pub fn story(&self, opened: &RecordedRun, verbose: bool, answered: Option<&[Posed]>) -> Printed {
-        let mut story = self.terminal_story(opened).printed(&self.rulings(opened), verbose, answered);
-        story.body.extend(self.assumptions_note(opened));
-        story.body.extend(self.early_end_note(opened.into()));
+    /// Returns the story. The `questions` have the user's predictions so far.
+    pub fn story(&self, opened: &RecordedRun, verbose: bool, questions: &[Posed], medium: Medium) -> Printed {
+        let teller = TerminalStory { medium, ..self.terminal_story(opened) };
+        let mut story = teller.printed(&self.rulings(opened), verbose, questions);
+        for mut note in [self.assumptions_note(opened), self.early_end_note(opened.into())] {
+            note.pop_if(|last| last.is_empty());
+            story.body.extend((!note.is_empty()).then(String::new).into_iter().chain(note));
+        }
         story
     }
 
@@ -169,6 +179,7 @@ impl PreparedRun {
             variant: self.variant.as_deref(),
             chapter: chapter_of(&self.called, self.variant.as_deref()).filter(|_| self.record().is_none()),
             but: &self.but,
+            medium: Medium::default(),
             measures: Box::new(|| self.card(opened)),
             recovery: Box::new(|claim| self.recovery(opened, claim)),
             run_command: Box::new(|command, more| self.command(command, more)),
@@ -192,9 +203,13 @@ impl PreparedRun {
         recovery
     }
 
-    /// Returns the questions that came up, in order.
+    /// Returns the questions that came up, in order. For those about many runs, it makes these runs.
     pub fn questions(&self, opened: &RecordedRun) -> Vec<Posed> {
-        questions(&self.scenario, opened)
+        let mut all = questions(&self.scenario, opened);
+        for (posed, moment) in all.iter_mut().zip(opened.session.moments()) {
+            posed.frequency = self.answer_from_many_runs(&self.scenario.questions[moment.question]);
+        }
+        all
     }
 
     /// Answers a question about many runs.

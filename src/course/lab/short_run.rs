@@ -3,11 +3,12 @@
 use super::{Lab, losses};
 use crate::programs::files::{file_size, write_text};
 use pessimist_check::Claim;
-use pessimist_explain::{ChartRequest, Glyphs};
+use pessimist_explain::ChartRequest;
 use pessimist_explore::shrink::Shrunk;
 use pessimist_node::EventId;
+use pessimist_report::diagram::{Drawing, Medium};
 use pessimist_scenario::{Expectation, RecordedRun, Scenario, Session};
-use pessimist_trace::{COLUMNS, Lines};
+use pessimist_trace::Lines;
 use std::path::Path;
 
 /// The folder for these runs. It is not `scenarios`, where each file is a test and is graded.
@@ -69,12 +70,16 @@ pub(super) fn chart_lines(
     verdict: &[String],
     lines: usize,
 ) -> (EventId, Vec<String>) {
-    let request = ChartRequest::new(event).within(COLUMNS, lines.saturating_sub(verdict.len())).as_story();
-    let chart = session.chart(request);
+    let chart = session.chart(ChartRequest::new(event).as_story().without_steps());
+    let told = Drawing::from_session(session, "").tell_reason(
+        &chart,
+        lines.saturating_sub(verdict.len()),
+        Medium::default(),
+    );
 
     // The loss of a write follows its acknowledgement, which is the event of the violation.
-    let last = chart.rows.iter().flat_map(|row| row.events.iter().copied()).fold(event, EventId::max);
-    (last, [chart.lines(Glyphs::Ascii), verdict.to_vec(), losses::describe(session, last)].concat())
+    let last = told.rows.iter().flat_map(|row| row.events.iter().copied()).fold(event, EventId::max);
+    (last, [told.lines, verdict.to_vec(), losses::describe(session, last)].concat())
 }
 
 /// Returns whether a shrunk run is worth a second file: it has lost a third of its events, or it is a short list of steps.

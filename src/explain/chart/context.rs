@@ -3,8 +3,9 @@
 
 use super::Reason;
 use crate::events::{last_fault, next_fault};
+use crate::lists::distinct;
 use crate::replay::Needs;
-use pessimist_node::{EventId, Fact, Fault, LossReason, SortedSet};
+use pessimist_node::{EventId, Fact, Fault, LossReason};
 use pessimist_trace::EventKind;
 
 /// Maximum number of a sender's events among which a lost copy is sought: our choice.
@@ -84,7 +85,7 @@ impl Reason<'_> {
     }
 
     /// Returns the losses in the broadcast that a step has received.
-    pub(super) fn lost_siblings(&self, step: EventId) -> Vec<EventId> {
+    fn lost_siblings(&self, step: EventId) -> Vec<EventId> {
         let (steps, trace) = (self.steps, self.steps.trace);
         let Some(sender) = steps.sender(step).filter(|_| steps.kind(step) == EventKind::Deliver) else {
             return Vec::new();
@@ -172,24 +173,17 @@ impl Reason<'_> {
         (send < end && trace.record(end).time() == trace.record(step).time()).then_some([hold, end])
     }
 
-    /// Adds the crash before each shown restart, and the restart of each node that acts after a shown crash.
-    pub(super) fn with_restarts(&self, mut shown: SortedSet<EventId>) -> SortedSet<EventId> {
+    /// Adds the crash after each restart among some ranked events. The restarts after their crashes come last, because the lanes show them.
+    pub(super) fn with_outages(&self, ranked: &[EventId]) -> Vec<EventId> {
+        let with_crashes = ranked.iter().flat_map(|event| std::iter::once(*event).chain(self.crash_before(*event)));
+        distinct(with_crashes.chain(ranked.iter().filter_map(|event| self.restart_after(*event))))
+    }
+
+    /// Returns the boot after a crash, if it comes before the event that is explained.
+    fn restart_after(&self, event: EventId) -> Option<EventId> {
         let trace = self.steps.trace;
-        for event in shown.clone() {
-            shown.extend(self.crash_before(event));
-            if let Some(Fault::Crash(node)) = trace.fault(event).map(|record| &record.fault) {
-                let acts = |id: &&EventId| match self.steps.send(**id) {
-                    Some(send) if send > event && trace.node(send) == Some(*node) => true,
-                    _ => {
-                        trace.node(**id) == Some(*node)
-                            && !matches!(self.steps.kind(**id), EventKind::Lost | EventKind::Fault)
-                    }
-                };
-                let next = shown.range(event..).find(acts).copied();
-                let mut own = trace.events_of(*node).skip_while(|id| *id < event).take_while(|id| Some(*id) <= next);
-                shown.extend(own.find(|id| trace.incarnation(*id).is_some()));
-            }
-        }
-        shown
+        let Fault::Crash(node) = &trace.fault(event)?.fault else { return None };
+        let mut later = trace.events_of(*node).skip_while(|id| *id < event).take_while(|id| *id < self.request.event);
+        later.find(|id| trace.incarnation(*id).is_some())
     }
 }

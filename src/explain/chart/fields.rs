@@ -26,6 +26,7 @@ impl Reason<'_> {
         let faulty_send = trace.record(at).cause().filter(is_in_same_step);
         let is_declared = trace.fact(at).is_some_and(|fact| !matches!(fact, Fact::Note(_)));
         let decisive = if is_declared { at } else { self.steps.step_of(faulty_send.unwrap_or(at)) };
+        self.decisive = Some(decisive);
         self.choose(decisive).note = Some(note.unwrap_or("the condition becomes FALSE").to_owned());
         if let Some(arrival) = self.first_to_overtake(decisive) {
             self.choose(arrival).note.get_or_insert_with(|| format!("overtakes {}", trace.name(decisive)));

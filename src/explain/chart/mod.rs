@@ -1,4 +1,4 @@
-//! A reason as a message chart: the nodes side by side, and the few messages that led to an event.
+//! The events that led to an event, ranked by relevance. `report` draws as many of them as it has room for.
 //!
 //! | where | job |
 //! |---|---|
@@ -7,45 +7,31 @@
 //! | `replay/` | adds the steps without which these events do not happen |
 //! | `distance`, `relevance`, `context` | rank all these, and add the losses and restarts without which a chart would mislead |
 //! | `contrast` | adds what the event has ignored or waited for |
-//! | `rows`, `captions`, `values` | make rows and their words |
-//! | `fitting`, `parts` | keep as many rows and words as fit |
-//! | `chain` | makes the rows for the way from one event to another |
-//! | `added_steps` | adds rows for steps that a caller has chosen and described |
-//! | `drawing` | writes a chart for a terminal or a screen reader |
+//! | `notes` | gives events their words and their roles |
 
-mod added_steps;
-mod captions;
-mod chain;
 mod context;
 mod contrast;
 mod distance;
-mod drawing;
 mod fields;
-mod fitting;
-mod parts;
+mod notes;
 mod relevance;
-mod rows;
-mod values;
 
-pub use drawing::Glyphs;
-pub use values::change_text;
+pub use notes::change_text;
 
-use crate::replay::{Goal, Needs, Steps};
-use crate::why::{CausalStep, Explainer, Replayer};
-use captions::Captions;
-use pessimist_node::{EventId, Fact, NodeId, SortedMap, SortedSet};
-use pessimist_trace::{COLUMNS, EventKind};
+use crate::beats::{Beat, CaptionKind};
+use crate::replay::{Goal, Needs, Steps, Tape};
+use crate::why::{CausalStep, Causes, Explainer, Replayer};
+use pessimist_node::{EventId, Fact, Fault, SortedMap, SortedSet};
+use pessimist_trace::EventKind;
 
-/// The lines of a chart on a screen of 24, which also has a command below it and a prompt.
-const LINES: usize = 22;
+/// The number of the most relevant events that a reader is shown, if no screen limits them. Our choice.
+const MAIN_EVENTS: usize = 24;
 
 #[derive(Clone, Copy, Debug)]
 pub struct ChartRequest {
     pub event: EventId,
-    pub columns: usize,
-    pub lines: usize,
-    /// Whether the chart is the story of a student's shrunk run. It then gives no hints, and counts its rows, because prints change the
-    /// numbers of events.
+    /// Whether the chart is the story of a student's shrunk run. It then gives no hints, and no numbers of events, because prints
+    /// change them.
     pub is_story: bool,
     /// Whether the caller needs [`Chart::steps`]. In a long run, they take most of the time.
     pub lists_steps: bool,
@@ -53,11 +39,7 @@ pub struct ChartRequest {
 
 impl ChartRequest {
     pub fn new(event: EventId) -> Self {
-        ChartRequest { event, columns: COLUMNS, lines: LINES, is_story: false, lists_steps: true }
-    }
-
-    pub fn within(self, columns: usize, lines: usize) -> Self {
-        ChartRequest { columns, lines, ..self }
+        ChartRequest { event, is_story: false, lists_steps: true }
     }
 
     pub fn as_story(self) -> Self {
@@ -72,42 +54,20 @@ impl ChartRequest {
 #[derive(Clone, Debug)]
 pub struct Chart {
     pub request: ChartRequest,
-    /// The nodes that have a lane, with their names.
-    pub lanes: Vec<(NodeId, String)>,
-    pub rows: Vec<ChartRow>,
+    /// The events that deserve a row, the most relevant first.
+    pub beats: Vec<Beat>,
     /// All events of the reason, also those without a row.
     pub steps: Vec<CausalStep>,
     /// The steps among them that suffice for the event in a replay.
     pub needed: Vec<EventId>,
-    /// The number of steps without a row.
-    pub hidden: usize,
     /// The step before which nothing was tested, if the budget has run out.
     pub horizon: Option<EventId>,
-    /// The title of a chart that does not show the reason for an event.
-    own_title: Option<&'static str>,
-}
-
-#[derive(Clone, Debug)]
-pub struct ChartRow {
-    /// The event whose number it has, and all events that it shows.
-    pub event: EventId,
-    pub events: Vec<EventId>,
-    pub arrows: Vec<Arrow>,
-    /// The node of a row without arrows.
-    pub node: Option<NodeId>,
-    pub is_fault: bool,
-    /// The words beside the lanes, with line breaks.
-    pub caption: String,
-    /// The same with all that the arrows show, for a screen reader.
-    pub spoken: String,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Arrow {
-    pub from: NodeId,
-    pub to: NodeId,
-    /// The event that the arrow ends in: `Deliver` or `Lost`, or `Send` if the message is still in flight.
-    pub end: EventKind,
+    /// The faults from the start that it names.
+    pub from_start: Vec<Fault>,
+    /// Whether the notes of the run are prints of a program. They are no steps, and would hide what the steps change.
+    pub has_prints: bool,
+    /// The heading of its rows, such as `WHY e12`.
+    pub title: String,
 }
 
 /// The events that rules have chosen, with their words and notes.
@@ -132,6 +92,8 @@ struct Reason<'a> {
     is_minimal: bool,
     /// The words of a condition that the event makes false. Some of them are names of fields.
     fields: Vec<String>,
+    /// The event that makes that condition false.
+    decisive: Option<EventId>,
 }
 
 impl Chart {
@@ -146,8 +108,17 @@ impl Chart {
         let steps = Steps { trace: explainer.trace, tape: tape.as_deref() };
         let Chosen { steps: chosen, minor, is_failure, is_minimal } = chosen;
         let chosen = chosen.into_iter().map(|step| (step.event, step)).collect();
-        let mut reason =
-            Reason { steps, explainer, request, chosen, minor, is_failure, is_minimal, fields: Vec::new() };
+        let mut reason = Reason {
+            steps,
+            explainer,
+            request,
+            chosen,
+            minor,
+            is_failure,
+            is_minimal,
+            fields: Vec::new(),
+            decisive: None,
+        };
         reason.choose(request.event);
         if let Some(condition) = replayer.false_condition(request.event) {
             reason.follow_condition(&condition, replayer.failure_note(request.event));
@@ -159,35 +130,58 @@ impl Chart {
         let goal = reason.goal();
         let mut needs = Needs::find(steps, &goal);
         let ranked = reason.rank(&mut needs);
-        let mut captions = Captions::new(&reason, &needs, replayer);
-        let mut chart = reason.largest_chart(&ranked, &needs, &mut captions);
+        let beats = reason.beats(ranked, &needs);
+        let has_prints = steps.tape.is_some_and(Tape::prints_notes);
+        let mut chart = Chart { beats, has_prints, horizon: needs.horizon, ..Chart::empty(request) };
 
         if request.lists_steps {
-            let drawn = chart.rows.iter().flat_map(|row| &row.events);
-            let all: SortedSet<EventId> = drawn.chain(&needs.kept).chain(reason.chosen.keys()).copied().collect();
-            chart.steps = all.into_iter().map(|event| captions.step(event)).collect();
+            let others = needs.kept.iter().chain(reason.chosen.keys()).copied();
+            let all: SortedSet<EventId> = chart.main_events().into_iter().chain(others).collect();
+            chart.steps = all.into_iter().map(|event| reason.described(event, replayer)).collect();
         }
         chart.needed = needs.kept.iter().copied().collect();
         chart
     }
 
-    /// Returns the steps that its rows show.
-    pub fn drawn_steps(mut self) -> Vec<CausalStep> {
-        self.steps.retain(|step| self.rows.iter().any(|row| row.events.contains(&step.event)));
-        self.steps
-    }
-
     pub(crate) fn empty(request: ChartRequest) -> Chart {
+        let title = if request.is_story { String::new() } else { format!("WHY {}", request.event) };
         Chart {
             request,
-            lanes: Vec::new(),
-            rows: Vec::new(),
+            beats: Vec::new(),
             steps: Vec::new(),
             needed: Vec::new(),
-            hidden: 0,
             horizon: None,
-            own_title: None,
+            from_start: Vec::new(),
+            has_prints: false,
+            title,
         }
+    }
+
+    /// Notes the faults from the start among some causes, if it has a row for each.
+    pub(crate) fn with_faults_from_start(self, causes: &Causes) -> Chart {
+        let from_start: Vec<Fault> =
+            causes.faults().into_iter().filter_map(|fault| fault.from_start.clone()).collect();
+        let openings = self.beats.iter().flat_map(|beat| &beat.captions).filter(|it| it.kind == CaptionKind::Opening);
+        if openings.count() >= from_start.len() { Chart { from_start, ..self } } else { self }
+    }
+
+    /// Returns a chart of these steps, which are no reason. `event` is the one that it is about.
+    pub fn of_steps(title: &str, event: EventId, beats: Vec<Beat>) -> Chart {
+        Chart { beats, title: title.to_owned(), ..Chart::empty(ChartRequest::new(event)) }
+    }
+
+    /// Returns the most relevant events, in the order of the run.
+    pub fn main_events(&self) -> Vec<EventId> {
+        let beats = self.beats.iter().take(MAIN_EVENTS);
+        let events = beats.flat_map(|beat| beat.events.iter().chain(beat.captions.iter().map(|it| &it.event)));
+        events.copied().collect::<SortedSet<EventId>>().into_iter().collect()
+    }
+
+    /// Describes the most relevant events.
+    pub fn main_steps(mut self) -> Vec<CausalStep> {
+        let main = self.main_events();
+        self.steps.retain(|step| main.contains(&step.event));
+        self.steps
     }
 }
 

@@ -15,7 +15,9 @@ use std::cmp::Reverse;
 enum Rank {
     /// The event that is explained.
     Event,
-    /// An event that a rule has chosen. Those with a note come first.
+    /// A fault that the event needs.
+    Fault,
+    /// Another event that a rule has chosen. Those with a note come first.
     Chosen { lacks_note: bool },
     /// Any other event, with its remoteness: the number of links to a chosen event, plus the costs below.
     Near(u32),
@@ -86,6 +88,8 @@ impl Reason<'_> {
         for &event in self.chosen.keys() {
             if self.minor.contains(&event) {
                 context.push(event);
+            } else if self.note(event).is_some() && self.is_fault(event) {
+                ranks.push((Rank::Fault, event));
             } else {
                 ranks.push((Rank::Chosen { lacks_note: self.note(event).is_none() }, event));
             }
@@ -95,6 +99,11 @@ impl Reason<'_> {
 
         ranks.extend(context.into_iter().map(|event| (Rank::Near(CONTEXT_COST), event)));
         ranks
+    }
+
+    /// The first boot of a node stands for a fault that exists from the start.
+    fn is_fault(&self, event: EventId) -> bool {
+        self.steps.trace.fault(event).is_some() || self.steps.trace.incarnation(event) == Some(0)
     }
 
     /// Ranks a step and its context. Returns nothing for a step of the background.

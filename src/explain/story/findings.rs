@@ -37,6 +37,8 @@ pub struct Judgement {
     pub reason: String,
     /// Whether nearly every run has this verdict, so that it is the first to be left out.
     pub is_routine: bool,
+    /// The lines below it, which show the violation.
+    pub evidence: Vec<String>,
 }
 
 /// The topic of a verdict.
@@ -56,7 +58,7 @@ pub enum Subject {
 
 impl Judgement {
     pub fn new(standing: Standing, subject: Subject, reason: String) -> Self {
-        Judgement { standing, subject, reason, is_routine: false }
+        Judgement { standing, subject, reason, is_routine: false, evidence: Vec::new() }
     }
 
     /// Returns the verdict as it is printed after its standing.
@@ -101,6 +103,8 @@ pub struct Posed {
     pub runs: Option<u32>,
     /// The user's confidence in per cent.
     pub sure: Option<u8>,
+    /// The answer to a question about many runs, if they were made.
+    pub frequency: Option<Frequency>,
 }
 
 impl Posed {
@@ -117,17 +121,26 @@ impl Posed {
 
     /// Returns whether the answer or an explanation is known.
     pub(super) fn has_something_to_reveal(&self) -> bool {
-        self.asked.answer.is_some() || !self.asked.because.is_empty()
+        self.asked.answer.is_some() || self.frequency.is_some() || !self.asked.because.is_empty()
     }
 
-    /// Returns the correct answer with its explanation, and compares it with the prediction. `question` precedes it if there is no prediction.
+    /// Returns the question itself, without the author's sentences before it.
+    pub(super) fn last_sentence(&self) -> &str {
+        self.asked.text.rsplit(". ").next().unwrap_or_default()
+    }
+
+    /// Returns the correct answer with its explanation, and compares it with the prediction. `question` precedes it.
     pub(super) fn reveal(&self, question: &str) -> String {
         let Asked { answered, answer, because, options, .. } = &self.asked;
+        let (answer, because) = match self.frequency {
+            Some(frequency) => (Some(frequency.option()), format!("{} {because}", frequency.sentence())),
+            None => (answer.as_deref(), because.clone()),
+        };
         let text = match (answered, answer) {
             (Some(said), Some(answer)) => {
                 let is_right = said == answer || options.is_empty() && is_same_answer(said, answer) == Some(true);
                 let verdict = if is_right { "Correct".to_owned() } else { format!("The answer is: {answer}") };
-                format!("You said: {said}. {verdict}. {because}")
+                format!("{question} You said: {said}. {verdict}. {because}")
             }
             (None, Some(answer)) => format!("{question} The answer is: {answer}. {because}"),
             (_, None) => format!("{question} {because}"),

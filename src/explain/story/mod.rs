@@ -2,16 +2,17 @@
 //!
 //! A story is generated from the trace, and in a short lesson also from a replay. All protocols declare the same kinds of facts, so every protocol has a story. Each
 //! event that deserves a line is a [`Moment`] with a weight. If there is no room for all moments, turning points of every section
-//! are chosen first ([`page`]). The last line of each section counts routine events, and all events of the section. The story
+//! are chosen first ([`page`]). Routine events are only counted. The story
 //! uses true time and the end of the run, which no node knows, but says nothing that the trace does not show.
 //!
 //! A line says only what has happened by its time, so that it cannot give away the answer to a question below it. A line for a series
 //! stands at the last event of the series, and totals stand at the end of the run. The one exception is the end of a fault that has no
 //! line of its own: the line of the fault has it, unless a question comes in between.
 //!
-//! A [`Story`] is data: statements ([`says`]), and questions and verdicts ([`findings`]). [`printed`] writes it for a terminal,
-//! [`narration`] for speech and for the page.
+//! A [`Story`] is data: statements ([`says`]), and questions and verdicts ([`findings`]). [`beats`] prepares it for a diagram,
+//! and [`printed`] writes the lines above and below that. [`narration`] writes it for speech and for the page.
 
+mod beats;
 mod fates;
 mod findings;
 mod moments;
@@ -31,7 +32,7 @@ pub use printed::{Printed, UNCHECKED_HEAD, UNJUDGED_HEAD, VERDICT_HEADS};
 
 use crate::replay::Tape;
 use crate::run_index::RunIndex;
-use crate::words::alternatives;
+use crate::words::{alternatives, op_kind};
 use moments::{Class, Moment};
 use page::{Page, Section, choices, fill};
 use pessimist_node::{EventId, Fault, OperationId, SharedSort, SimTime, SortedMap, SortedSet};
@@ -39,16 +40,20 @@ use pessimist_trace::{as_sentence, count_of, idle_fault, plain};
 use says::{Says, Trouble};
 use std::cell::OnceCell;
 use std::collections::BTreeSet;
+use std::ops::Range;
 use std::sync::Arc;
-use summaries::{Often, fold};
+use summaries::{Often, Tally, fold, meanwhile, tallies};
 
-/// Maximum number of lines of a story, unless it is verbose: about one printed page.
-const LINES: usize = 60;
+/// Maximum number of lines of a story's moments, unless it is verbose: about one printed page.
+const LINES: usize = 54;
 /// Maximum number of lines of a verbose story, if its run has too many facts to tell all.
 const LINES_VERBOSE: usize = 400;
 
 /// Maximum number of operations for which a lesson needs no totals. Our choice.
 const FEW_OPERATIONS: usize = 12;
+
+/// Maximum number of kinds of operations that have their own totals, unless the story is verbose. Our choice.
+const FEW_KINDS: usize = 3;
 
 /// The input of a story, in addition to the trace.
 #[derive(Clone, Debug, Default)]
@@ -64,8 +69,6 @@ pub struct StoryInput {
     pub questions: Vec<Posed>,
     /// Faults that exist from the start: a disk that lies, a clock that runs fast.
     pub from_start: Vec<Fault>,
-    /// The command that answers the questions about many runs.
-    pub judged: Option<String>,
     /// The verdicts on the promises and expectations.
     pub verdicts: Vec<Judgement>,
     /// The expectations that are neither met nor broken, each with the reason.
@@ -94,8 +97,6 @@ pub struct StoryInput {
     pub digest: Option<String>,
     /// Commands to run next, ready to be pasted.
     pub next: Vec<String>,
-    /// The number of lines on the same page that are not part of the story.
-    pub taken: usize,
     /// Show every moment, up to a much larger number of lines.
     pub verbose: bool,
 }
@@ -126,7 +127,7 @@ pub enum Standing {
     Held,
 }
 
-/// The kind of a line, which a symbol before its text shows.
+/// The kind of a line, which its colour or a symbol shows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Sign {
     None,
@@ -158,18 +159,12 @@ impl<'a> Story<'a> {
     /// Chooses the moments. If not all turning points fit, the story has fewer sections, because headings take lines as well.
     pub fn new(run: &'a RunIndex<'a>, input: &'a StoryInput) -> Self {
         let teller = Teller::new(run, input);
-        if input.questions.iter().all(|posed| posed.asked.answered.is_none()) {
-            return Story { page: teller.page(), teller };
-        }
-        // The choice ignores answers, so that lines printed before an answer remain valid after it.
-        let mut unanswered = input.clone();
-        unanswered.questions.iter_mut().for_each(|posed| posed.asked.answered = None);
-        Story { teller, page: Teller::new(run, &unanswered).page() }
+        Story { page: teller.page(), teller }
     }
 
-    /// Returns the story in lines of at most 80 columns of plain ASCII, at most `LINES` of them unless it is verbose.
-    pub fn printed(&self) -> Printed {
-        self.teller.printed(&self.page)
+    /// Says what happens among some events, apart from those that are `drawn`. Returns `None` if that is nothing.
+    pub fn meanwhile(&self, events: Range<EventId>, drawn: &SortedSet<EventId>) -> Option<String> {
+        meanwhile(self.teller.run, &self.teller.often, events, drawn)
     }
 }
 
@@ -224,7 +219,14 @@ fn question(run: &RunIndex<'_>, number: usize, posed: &Posed, moments: &mut Vec<
     if let (Some(_), Some(shown)) = (&asked.answer, asked.shown) {
         moments::decisive(run.trace, shown, false, moments);
         moments.push(
-            Moment::new(shown, 199, Class::Answer, Says::Quoted(posed.reveal(""))).untimed().mark(Sign::Question),
+            Moment::new(
+                shown,
+                199,
+                Class::Answer,
+                Says::Quoted(Posed { asked: Asked { answered: None, ..asked.clone() }, ..posed.clone() }.reveal("")),
+            )
+            .untimed()
+            .mark(Sign::Question),
         );
     }
 }
@@ -236,14 +238,12 @@ struct Teller<'a> {
     moments: Vec<Moment>,
     /// For each moment the indexes of the moments that must be shown with it.
     causes: Vec<Vec<usize>>,
-    /// The lines of the verdicts, which are the same for every page.
-    end: OnceCell<Vec<String>>,
 }
 
 impl<'a> Teller<'a> {
     fn new(run: &'a RunIndex<'a>, input: &'a StoryInput) -> Self {
         let (moments, often) = (moments(run, input), Often::from_run(run));
-        Teller { input, causes: causes(&moments), moments, often, run, end: OnceCell::new() }
+        Teller { input, causes: causes(&moments), moments, often, run }
     }
 
     /// Chooses the sections, and the moments for which there is room.
@@ -251,7 +251,7 @@ impl<'a> Teller<'a> {
         let limit = match self.input.verbose {
             true if moments::can_tell_all(self.run.trace) => usize::MAX,
             true => LINES_VERBOSE,
-            false => LINES.saturating_sub(self.input.taken),
+            false => LINES,
         };
         let mut best = None;
         for sections in choices(self.run, &self.input.stretches()) {
@@ -266,7 +266,7 @@ impl<'a> Teller<'a> {
         best.expect("the whole run is always a choice")
     }
 
-    fn within(&self, section: &Section) -> std::ops::Range<usize> {
+    fn within(&self, section: &Section) -> Range<usize> {
         let before = |event: EventId| self.moments.partition_point(|moment| moment.at < event);
         before(section.from)..before(section.to)
     }
@@ -297,7 +297,7 @@ impl<'a> Teller<'a> {
         let mut parts = fold(self.run, &self.often, section.from, section.to, &shown);
         let elections = omitted.clone().filter(|moment| moment.class == Class::Election).count();
         parts.extend((elections > 0).then(|| count_of(elections, "more election")));
-        let lines: usize = omitted.map(|moment| self.lines_of(moment).len()).sum();
+        let lines: usize = omitted.map(|moment| moment.height(self.run.trace)).sum();
         parts.extend((lines > 0).then(|| count_of(lines, "more line") + how));
         parts
     }
@@ -310,7 +310,7 @@ impl<'a> Teller<'a> {
         if page.chosen.iter().any(shows) || !self.input.stretches().are_same(moment.at, end) {
             return None;
         }
-        let mut closed = Moment { lines: OnceCell::new(), ..moment.clone() };
+        let mut closed = Moment { height: OnceCell::new(), ..moment.clone() };
         for says in &mut closed.says {
             if let Says::Trouble(Trouble::Strikes { event, until, .. }) = says
                 && *event == moment.at
@@ -321,15 +321,14 @@ impl<'a> Teller<'a> {
         Some(closed)
     }
 
-    /// Returns a moment as it stands below its heading in a page or in speech, if that differs from the moment alone.
+    /// Returns a moment as it stands below its heading in speech, if that differs from the moment alone.
     fn in_section(&self, moment: &Moment, section: &Section, page: &Page) -> Option<Moment> {
-        let fits = |closed: &Moment| self.lines_of(closed).len() <= self.lines_of(moment).len();
-        let closed = self.with_end(moment, page).filter(fits);
+        let closed = self.with_end(moment, page);
         let trace = self.run.trace;
         if !moment.is_cause() || !trace.fault(moment.at).is_some_and(|fault| section.is_titled_by(trace, fault)) {
             return closed;
         }
-        let mut titled = Moment { lines: OnceCell::new(), ..closed.unwrap_or_else(|| moment.clone()) };
+        let mut titled = Moment { height: OnceCell::new(), ..closed.unwrap_or_else(|| moment.clone()) };
         match titled.says.first_mut()? {
             Says::Trouble(Trouble::Strikes { is_titled, .. }) => *is_titled = true,
             first @ Says::Step(_) => {
@@ -345,6 +344,13 @@ impl<'a> Teller<'a> {
         self.input.intro.is_none() || self.input.verbose || self.run.trace.operations().len() > FEW_OPERATIONS
     }
 
+    /// Counts the operations by kind, or all together if there are many kinds.
+    fn tallies(&self) -> SortedMap<&'static str, Tally> {
+        let count = |kind_of| tallies(self.run, self.input.lost.as_ref(), self.input.is_partial, kind_of);
+        let by_kind = count(op_kind);
+        if by_kind.len() <= FEW_KINDS || self.input.verbose { by_kind } else { count(|_| "request") }
+    }
+
     /// Returns the setting, unless the scenario's introduction stands in its place.
     fn setting(&self) -> Option<&str> {
         let is_shown = self.input.intro.is_none() || self.input.verbose;
@@ -354,12 +360,6 @@ impl<'a> Teller<'a> {
     /// Returns the questions whose answers have no line in the sections: those about the whole run, and about many runs.
     fn open_questions(&self) -> impl Iterator<Item = &Posed> {
         self.input.questions.iter().filter(|posed| posed.asked.shown.is_none() || posed.asked.answer.is_none())
-    }
-
-    /// Returns the command that answers the questions about many runs, if there are such questions.
-    fn answering_command(&self) -> Option<String> {
-        let is_open = self.input.questions.iter().any(|posed| posed.asked.answer.is_none());
-        self.input.judged.as_deref().filter(|_| is_open).map(plain)
     }
 
     /// Returns a moment together with its direct and indirect causes that are not chosen yet.

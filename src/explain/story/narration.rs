@@ -4,18 +4,16 @@ use super::findings::{Judgement, Posed, Subject};
 use super::moments::{Class, Moment};
 use super::page::{Page, Section};
 use super::says::Says;
-use super::summaries::tallies;
 use super::{Sign, Standing, Story, Teller, VERDICT_HEADS};
 use crate::speech::{aloud, capital, event_aloud, sentence, with_full_stop};
-use crate::why::Report;
 use crate::words::alternatives;
 use pessimist_node::{AppliedRule, EventId, NodeId, Rule, RuleUse};
 use pessimist_trace::{Trace, count_of, grouped, plain};
 
 impl Story<'_> {
-    /// Returns the story for a screen reader: each moment on one line in whole sentences, and the violations. No line is wrapped or empty.
+    /// Returns the story for a screen reader: each moment on one line in whole sentences, and the sentences about what is `broken`. No line is wrapped or empty.
     /// Each command has its own line.
-    pub fn narrated(&self, broken: &[Report]) -> Vec<String> {
+    pub fn narrated(&self, broken: Vec<String>) -> Vec<String> {
         let Story { teller, page } = self;
         let mut lines = teller.head_aloud();
         for section in &page.sections {
@@ -23,7 +21,7 @@ impl Story<'_> {
         }
         teller.answers_aloud(&mut lines);
         teller.verdicts_aloud(&mut lines);
-        lines.extend(broken.iter().flat_map(Report::narrated));
+        lines.extend(broken);
         lines.extend(teller.input.lesson.iter().map(|lesson| format!("What this shows: {}", sentence(lesson))));
         teller.end_aloud(&mut lines);
         lines
@@ -114,13 +112,7 @@ impl Teller<'_> {
         for posed in self.open_questions().filter(|posed| posed.has_something_to_reveal()) {
             let text = posed.reveal("");
             let text = if text.is_empty() { String::new() } else { format!(" {}", sentence(&text)) };
-            // The author's sentences before the question itself were spoken when it was asked.
-            let asked = posed.asked.text.rsplit(". ").next().unwrap_or_default();
-            lines.push(format!("Answer to the question, {}{text}", aloud(asked)));
-        }
-        if let Some(command) = self.answering_command() {
-            lines.push("Some questions need many seeds. To answer them, run this command on a terminal:".to_owned());
-            lines.push(command);
+            lines.push(format!("Answer to the question, {}{text}", aloud(posed.last_sentence())));
         }
     }
 
@@ -131,7 +123,7 @@ impl Teller<'_> {
             lines.extend(self.input.verdicts.iter().filter(|it| it.standing == standing).map(verdict));
         }
         lines.extend(self.input.notes.clone());
-        let tallies = tallies(self.run, self.input.lost.as_ref(), self.input.is_partial);
+        let tallies = self.tallies();
         for (kind, tally) in tallies.into_iter().filter(|_| self.has_totals()) {
             lines.push(sentence(&format!("Of {}: {}", count_of(tally.all(), kind), tally.counts().join("; "))));
         }

@@ -13,13 +13,16 @@ use std::cmp::Reverse;
 /// Minimum weight of moments that a story needs to make sense: a fault if there are few, a question, a violation.
 pub(super) const HINGE: u32 = 100;
 /// Minimum weight of a turning point.
-const TURN: u32 = 60;
+pub(super) const TURN: u32 = 60;
 /// Maximum number of moments in a section that is treated as one piece. Longer sections are divided into [`SLICES`], so that the
 /// story of a long run does not show only its beginning.
 const LONG: usize = 80;
 const SLICES: usize = 8;
 /// A section needs at least one `THIN`th of all events to have its own heading.
 const THIN: usize = 14;
+
+/// The lines of a section that are not moments: its heading, and its counts.
+const SECTION_LINES: usize = 2;
 
 /// The sections of a story and the indexes of the chosen moments.
 pub(super) struct Page {
@@ -60,32 +63,23 @@ fn choose(teller: &Teller<'_>, page: &mut Page, limit: usize) {
     let questions = teller.moments.iter().enumerate().filter(|(_, moment)| moment.asks().is_some());
     (page.chosen, page.asides) = (questions.map(|(index, _)| index).collect(), SortedSet::new());
     let ranking = ranking(teller, &page.sections);
-    let room = |page: &Page| limit.saturating_sub(teller.printed(page).lines().len());
-    // An event with its own line leaves the section's counts, which can free a line: so try again.
-    loop {
-        let (before, mut room) = (page.chosen.len(), room(page));
-        for &index in ranking.iter().filter(|index| !page.chosen.contains(index)).collect::<Vec<_>>() {
-            // An effect is shown only together with its causes.
-            let with = teller.with_causes(index, &page.chosen);
-            let cost: usize = with.iter().map(|index| teller.lines_of(&teller.moments[*index]).len()).sum();
-            if cost <= room {
-                room -= cost;
-                page.chosen.extend(with);
-            }
-        }
-        if page.chosen.len() == before {
-            break;
+    let trace = teller.run.trace;
+    let height = |index: &usize| teller.moments[*index].height(trace);
+    let mut room =
+        limit.saturating_sub(SECTION_LINES * page.sections.len() + page.chosen.iter().map(height).sum::<usize>());
+
+    for &index in &ranking {
+        // An effect is shown only together with its causes.
+        let with = teller.with_causes(index, &page.chosen);
+        let cost: usize = with.iter().map(height).sum();
+        if !page.chosen.contains(&index) && cost <= room {
+            room -= cost;
+            page.chosen.extend(with);
         }
     }
-    // The counts can also grow by a line, because their words depend on the choice. Then the least important moment goes again.
-    while teller.printed(page).lines().len() > limit
-        && let Some(&index) = ranking.iter().rev().find(|index| is_dispensable(teller, page, **index))
-    {
-        page.chosen.remove(&index);
-    }
-    let mut room = room(page);
+
     for &index in ranking.iter().filter(|index| page.chosen.contains(index)) {
-        let cost = teller.below(&teller.moments[index], &teller.moments[index].aside).len();
+        let cost = teller.moments[index].height_of(trace, &teller.moments[index].aside);
         if cost > 0 && cost <= room {
             room -= cost;
             page.asides.insert(index);
@@ -93,15 +87,8 @@ fn choose(teller: &Teller<'_>, page: &mut Page, limit: usize) {
     }
 }
 
-/// Returns whether a moment is chosen, and is neither a question nor the cause of another chosen one.
-fn is_dispensable(teller: &Teller<'_>, page: &Page, index: usize) -> bool {
-    page.chosen.contains(&index)
-        && teller.moments[index].asks().is_none()
-        && page.chosen.iter().all(|other| !teller.causes[*other].contains(&index))
-}
-
 /// Returns all moments by priority: moments that the story needs, turning points, the rest. Within each class the sections take turns.
-fn ranking(teller: &Teller<'_>, sections: &[Section]) -> Vec<usize> {
+pub(super) fn ranking(teller: &Teller<'_>, sections: &[Section]) -> Vec<usize> {
     let mut ranked = Vec::new();
     for (nth, section) in sections.iter().enumerate() {
         let here = teller.within(section);
@@ -318,8 +305,8 @@ fn one_storm(trace: &Trace, faults: &[FaultRecord], counts: Vec<String>) -> Vec<
 }
 
 /// Counts the faults of each kind without their repairs, the most frequent first.
-fn counts(faults: &[FaultRecord]) -> Vec<String> {
-    let faults = faults.iter().filter(|record| !matches!(record.fault, Fault::Mark) && !is_repair(record));
+pub(super) fn counts<'a>(faults: impl IntoIterator<Item = &'a FaultRecord>) -> Vec<String> {
+    let faults = faults.into_iter().filter(|record| !matches!(record.fault, Fault::Mark) && !is_repair(record));
     by_frequency(faults.map(|record| class(&record.fault)))
         .into_iter()
         .map(|(class, count)| count_of_class(count, class))

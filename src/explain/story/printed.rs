@@ -1,15 +1,11 @@
-//! The story as lines for a terminal.
+//! The lines of a story that stand above and below its diagram.
 
 use super::findings::{Judgement, Posed, Subject};
-use super::moments::{Moment, SMALL};
-use super::page::{Page, Section};
-use super::says::Says;
-use super::summaries::tallies;
-use super::{Standing, Teller};
+use super::{Standing, Story, Teller};
 use crate::words::headed;
 use pessimist_node::SharedSort;
 use pessimist_trace::layout::{self, GLUE, glue_vectors, glued};
-use pessimist_trace::{COLUMNS, Cells, count_of, grouped, hung, plain, width, wrap};
+use pessimist_trace::{COLUMNS, Cells, grouped, hung, plain, width, wrap};
 use std::ops::Range;
 
 /// The standings in the order in which verdicts are listed, each with the start of its lines.
@@ -33,47 +29,60 @@ const UNJUDGED: usize = 3;
 pub struct Printed {
     /// The title and the setting.
     pub head: Vec<String>,
-    /// The sections, the answers and the verdicts.
+    /// The diagram, the answers and the verdicts.
     pub body: Vec<String>,
     /// The lesson, and the commands to run next.
     pub next: Vec<String>,
+    /// The digest, and the lesson's place in the book.
+    pub foot: Vec<String>,
     /// The lines of each question, counted from the start of the head.
     pub questions: Vec<Range<usize>>,
 }
 
 impl Printed {
     pub fn lines(self) -> Vec<String> {
-        self.head.into_iter().chain(self.body).chain(self.next).collect()
+        [self.head, self.body, self.next, self.foot].concat()
     }
 }
 
-impl Teller<'_> {
-    /// Returns the lines of the story with the moments of a page.
-    pub(super) fn printed(&self, page: &Page) -> Printed {
-        let (head, mut body) = (self.head(), Vec::new());
-        let mut questions = vec![0..0; self.input.questions.len()];
-        for section in &page.sections {
-            body.push(String::new());
-            body.extend(wrap(&plain(&section.heading()), COLUMNS, COLUMNS));
-            for index in self.chosen_in(section, page) {
-                let start = head.len() + body.len();
-                body.extend(self.chosen_lines(index, section, page));
-                if let Some(number) = self.moments[index].asks() {
-                    questions[number] = start..head.len() + body.len();
-                }
-            }
-            body.extend(self.count_lines(section, page));
+impl Story<'_> {
+    /// Returns the lines of the story without its diagram, which belongs at the beginning of the body.
+    pub fn printed(&self) -> Printed {
+        let Story { teller, .. } = self;
+        let lesson = teller.input.lesson.iter().flat_map(|lesson| hung("WHAT THIS SHOWS  ", &plain(lesson)));
+        let commands = headed("NEXT  ", teller.input.next.iter().map(|command| plain(command)));
+
+        Printed {
+            head: teller.head(),
+            body: paragraphs([answers(&teller.input.questions), teller.closing_lines()]),
+            next: paragraphs([lesson.chain(commands).collect()]),
+            foot: teller.foot(),
+            questions: Vec::new(),
         }
-        self.answers(&mut body);
-        body.extend_from_slice(self.end.get_or_init(|| self.closing_lines()));
-        let commands = headed("NEXT  ", self.input.next.iter().map(|command| plain(command)));
-        let lesson = self.input.lesson.iter().flat_map(|lesson| hung("WHAT THIS SHOWS  ", &plain(lesson)));
-        let gap = (self.input.lesson.is_some() && !commands.is_empty()).then(String::new);
-        let next: Vec<String> = lesson.chain(gap).chain(commands).collect();
-        body.extend((!next.is_empty()).then(String::new));
-        Printed { head, body, next, questions }
     }
 
+    /// Returns the number of lines that the user's predictions add to the answers.
+    pub fn lines_of_predictions(&self) -> usize {
+        let mut unanswered = self.teller.input.questions.clone();
+        unanswered.iter_mut().for_each(|posed| posed.asked.answered = None);
+        answers(&self.teller.input.questions).len().saturating_sub(answers(&unanswered).len())
+    }
+}
+
+/// Returns the answers. If there are several questions, each answer repeats its own.
+fn answers(questions: &[Posed]) -> Vec<String> {
+    let known = questions.iter().filter(|posed| posed.has_something_to_reveal());
+    let text = |posed: &Posed| posed.reveal(if questions.len() > 1 { posed.last_sentence() } else { "" });
+    known.flat_map(|posed| hung("  ?  ", &glue_vectors(&text(posed), GLUE, COLUMNS / 2))).collect()
+}
+
+/// Puts an empty line before each paragraph that has lines.
+fn paragraphs(paragraphs: impl IntoIterator<Item = Vec<String>>) -> Vec<String> {
+    let filled = paragraphs.into_iter().filter(|lines| !lines.is_empty());
+    filled.flat_map(|lines| std::iter::once(String::new()).chain(lines)).collect()
+}
+
+impl Teller<'_> {
     fn head(&self) -> Vec<String> {
         let seed = format!("seed {}", self.input.seed);
         let (name, title) = (plain(&self.input.name), plain(&self.input.title));
@@ -87,111 +96,48 @@ impl Teller<'_> {
         };
         lines.extend(self.input.intro.iter().flat_map(|intro| hung("", &plain(intro))));
         lines.extend(self.setting().into_iter().flat_map(|setting| hung("", &plain(setting))));
-        lines.extend(self.about_chapter().iter().flat_map(|chapter| hung("", chapter)));
-        lines.push(format!("{} e31 is an event number.", self.about_times()));
         lines.retain(|line| !line.is_empty());
         lines
     }
 
-    fn count_lines(&self, section: &Section, page: &Page) -> Vec<String> {
-        let how = if self.input.verbose { " (`view` shows them)" } else { " (--verbose)" };
-        let counts = self.counts(section, page, how);
-        if counts.is_empty() && self.run.trace.len() < SMALL {
-            return Vec::new();
-        }
-        let text = if counts.is_empty() {
-            "No message was sent.".to_owned()
-        } else {
-            format!("Also: {}.", counts.join(", "))
-        };
-        let events = format!("[{}]", count_of(section.events(), "event"));
-        layout::line(self.run.trace.instants(), None, ':', &text, &events)
-    }
-
-    fn chosen_lines(&self, index: usize, section: &Section, page: &Page) -> Vec<String> {
-        let moment = &self.moments[index];
-        let mut lines = self.lines_of(self.in_section(moment, section, page).as_ref().unwrap_or(moment)).to_vec();
-        if page.asides.contains(&index) {
-            lines.extend(self.below(moment, &moment.aside));
-        }
-        lines
-    }
-
-    /// Returns the lines of a moment, without the optional ones.
-    pub(super) fn lines_of<'m>(&self, moment: &'m Moment) -> &'m [String] {
-        moment.lines.get_or_init(|| self.laid_out(moment))
-    }
-
-    fn laid_out(&self, moment: &Moment) -> Vec<String> {
-        let time = moment.timed.then(|| self.run.trace.record(moment.at).time());
-        let number = moment.named.then(|| moment.at.to_string());
-        let prediction = moment.asks().and_then(|number| self.input.questions[number].prediction());
-        let tag = prediction.map(|said| format!("you: {}", plain(&said))).or(number).unwrap_or_default();
-        let text = with_whole_vectors(&moment.words(self.run.trace));
-        let mut lines = layout::line(self.run.trace.instants(), time, moment.mark.symbol(), &text, &tag);
-        lines.extend(self.below(moment, &moment.below));
-        lines
-    }
-
-    pub(super) fn below(&self, moment: &Moment, says: &[Says]) -> Vec<String> {
-        let words = says.iter().map(|says| with_whole_vectors(&says.sentence(self.run.trace, moment.at)));
-        let instants = self.run.trace.instants();
-        words.flat_map(|text| layout::line(instants, None, ' ', &text, "")).collect()
-    }
-
-    /// Adds the section with the answers that the other sections do not contain.
-    fn answers(&self, lines: &mut Vec<String>) {
-        let open: Vec<&Posed> = self.open_questions().collect();
-        let told: Vec<&Posed> = open.iter().copied().filter(|posed| posed.has_something_to_reveal()).collect();
-        if !told.is_empty() || (!open.is_empty() && self.answering_command().is_some()) {
-            lines.push(String::new());
-            lines.extend(self.answers_head());
-        }
-        for posed in told {
-            let text = posed.reveal(&if open.len() > 1 { posed.text() } else { String::new() });
-            lines.extend(headed("  ?  ", wrap(&text, COLUMNS - 5, COLUMNS - 5)));
-        }
-    }
-
-    /// Returns the heading of the answers, with the command that answers the questions about many runs.
-    fn answers_head(&self) -> Vec<String> {
-        let Some(command) = self.answering_command() else { return vec!["ANSWERS".to_owned()] };
-        let head = "ANSWERS  To see how often it happens in many runs, type this in a terminal:";
-        vec![head.to_owned(), format!("         {command}")]
-    }
-
     /// Returns the verdicts, the outcomes of all operations, and the measures.
     fn closing_lines(&self) -> Vec<String> {
-        let (run, input) = (self.run, self.input);
+        let input = self.input;
         let mut lines = unjudged(&self.input.unjudged, input.verbose);
         for (standing, head) in VERDICT_HEADS {
             let own = self.input.verdicts.iter().filter(|verdict| verdict.standing == standing);
-            lines.extend(verdicts(head, own.collect(), input.verbose));
+            let (violations, others): (Vec<&Judgement>, _) = own.partition(|verdict| !verdict.evidence.is_empty());
+            for violation in violations {
+                lines.extend(hung(head, &plain(&violation.text())));
+                lines.extend(violation.evidence.iter().cloned());
+            }
+            lines.extend(verdicts(head, others, input.verbose));
         }
         lines.extend(self.input.notes.iter().flat_map(|note| hung("  NOTE  ", &plain(note))));
-        let tallies = tallies(run, input.lost.as_ref(), self.input.is_partial);
+        let tallies = self.tallies();
         for (kind, tally) in tallies.into_iter().filter(|_| self.has_totals()) {
             lines.extend(hung(&format!("  {kind}s  "), &tally.counts().join("; ")));
         }
         let heading = (!lines.is_empty()).then(|| "VERDICTS, this run only".to_owned());
-        lines.splice(..0, std::iter::once(String::new()).chain(heading));
+        lines.splice(..0, heading);
         if !input.measures.is_empty() {
             lines.extend(hung("MEASURES  ", &glued(&plain(&input.measures))));
         }
-        let events = format!("{} events", grouped(run.trace.len() as u64));
-        lines.push(match &input.digest {
-            Some(digest) => format!("digest {}   {events}", plain(digest)),
-            None => events,
-        });
         lines
     }
-}
 
-/// Returns the text of a line, in which no short vector breaks.
-fn with_whole_vectors(text: &str) -> String {
-    /// Maximum number of letters of a vector that stays whole. Our choice: half a line.
-    const LONGEST: usize = 30;
-    glue_vectors(&plain(text), GLUE, LONGEST)
+    fn foot(&self) -> Vec<String> {
+        let digest = self.input.digest.as_ref().map(|digest| format!("digest {}   ", plain(digest)));
+        let line = format!("{}{} events", digest.unwrap_or_default(), grouped(self.run.trace.len() as u64));
+        let Some(chapter) = self.about_chapter() else { return vec![line] };
+
+        // The number of a lesson suffices to find it.
+        let short = chapter.split_once(", ").map_or(chapter.as_str(), |(number, _)| number);
+        match [&chapter, short].map(|it| format!("{line}   {it}")).into_iter().find(|it| width(it) <= COLUMNS) {
+            Some(both) => vec![both],
+            None => [vec![line], hung("", &chapter)].concat(),
+        }
+    }
 }
 
 /// Returns the lines about expectations that were not judged; if there are many, only the first few.

@@ -1,12 +1,18 @@
-//! The summaries of a story: the counts of routine events that end each section, and the outcomes of all operations.
+//! The summaries of a story: the counts of routine events in a section or in a gap of the diagram, and the outcomes of all operations.
 
 use super::fates::{Fate, applies_writes, fates};
+use super::page::counts;
+use crate::events::is_repair;
 use crate::lists::occurrences;
 use crate::run_index::{End, RunIndex};
 use crate::words::{listed, op_kind};
-use pessimist_node::{EventId, LossReason, OperationId, SharedSort, SortedMap, SortedSet};
-use pessimist_trace::{EventKind, count_of};
+use pessimist_node::{EventId, Fault, LossReason, Op, OperationId, SharedSort, SortedMap, SortedSet};
+use pessimist_trace::{EventKind, FaultRecord, count_of};
 use std::collections::BTreeSet;
+use std::ops::Range;
+
+/// Maximum number of letters in the summary of a gap that names each kind. Our choice: one line beside the lanes.
+const LONGEST_SUMMARY: usize = 44;
 
 /// The events that a story only counts, in order. They are collected once, because a story tries several layouts.
 pub(super) struct Often {
@@ -41,14 +47,9 @@ pub(super) fn fold(
     shown: &SortedSet<OperationId>,
 ) -> Vec<String> {
     let losses = occurrences(between(&often.losses, from, to).iter().map(|(_, reason)| *reason));
-    let ended = operations(run, between(&often.ends, from, to), shown);
-    let mut parts: Vec<String> = Vec::new();
-    let succeeded: Vec<String> = ended.ok.iter().map(|(kind, count)| count_of(*count, kind)).collect();
-    parts.extend((!succeeded.is_empty()).then(|| format!("{} succeeded", listed(&succeeded))));
-    let others = [(ended.failed, "failed"), (ended.unknown, "got no answer")];
-    parts.extend(
-        others.iter().filter(|it| it.0 > 0).map(|(count, how)| format!("{} {how}", count_of(*count, "request"))),
-    );
+    let is_untold =
+        |(_, position): &&(EventId, usize)| !shown.contains(&run.trace.operations()[*position].operation.id);
+    let mut parts = outcomes(run, between(&often.ends, from, to).iter().filter(is_untold));
     parts.extend(losses.iter().map(|(reason, count)| lost(*reason, *count)));
     if parts.is_empty() {
         let is_sent = |id: &u32| run.trace.record(EventId(*id)).kind() == EventKind::Send;
@@ -56,6 +57,45 @@ pub(super) fn fold(
         parts.extend((messages > 0).then(|| format!("the nodes sent {}", count_of(messages, "message"))));
     }
     parts
+}
+
+/// Summarizes the events of a gap in a diagram in a few words: its faults and the ends of its operations, or else its messages.
+/// Nobody misses the messages before the first row and after the last.
+pub(super) fn meanwhile(
+    run: &RunIndex<'_>,
+    often: &Often,
+    events: Range<EventId>,
+    drawn: &SortedSet<EventId>,
+) -> Option<String> {
+    let is_hidden = |event: EventId| events.contains(&event) && !drawn.contains(&event);
+    let ends = between(&often.ends, events.start, events.end).iter().filter(|(event, _)| is_hidden(*event));
+    // The sentence of a forced timeout stands at its effect.
+    let is_harmful =
+        |record: &FaultRecord| !is_repair(record) && !matches!(record.fault, Fault::Expire(..) | Fault::Mark);
+    let faults = run.trace.faults().iter().filter(|record| is_hidden(record.event) && is_harmful(record));
+
+    let kinds = counts(faults.clone());
+    let text = [outcomes(run, ends.clone()), Vec::from_iter((!kinds.is_empty()).then(|| listed(&kinds)))]
+        .concat()
+        .join("; ");
+    if text.len() > LONGEST_SUMMARY {
+        let succeeded =
+            ends.clone().filter(|(_, position)| matches!(run.lives[*position].end, Some((_, End::Ok)))).count();
+        let requests = format!("{succeeded} of {} succeeded", count_of(ends.count(), "request"));
+        return Some(if kinds.is_empty() {
+            requests
+        } else {
+            format!("{}; {requests}", count_of(faults.count(), "fault"))
+        });
+    }
+    if !text.is_empty() {
+        return Some(text);
+    }
+
+    let is_sent = |event: &EventId| run.trace.record(*event).kind() == EventKind::Send && is_hidden(*event);
+    let messages = (events.start.0..events.end.0).map(EventId).filter(is_sent).count();
+    let is_inside = events.start.0 > 0 && (events.end.0 as usize) < run.trace.len();
+    (messages > 0 && is_inside).then(|| count_of(messages, "more message"))
 }
 
 fn lost(reason: LossReason, count: usize) -> String {
@@ -71,29 +111,26 @@ fn lost(reason: LossReason, count: usize) -> String {
     }
 }
 
-/// Operations that ended in a part of the run and have no line in the story.
-struct Ended {
-    /// The number of successful operations, by kind.
-    ok: SortedMap<&'static str, usize>,
-    failed: usize,
-    unknown: usize,
-}
-
-fn operations(run: &RunIndex<'_>, ends: &[(EventId, usize)], shown: &SortedSet<OperationId>) -> Ended {
-    let mut ended = Ended { ok: SortedMap::new(), failed: 0, unknown: 0 };
+/// Counts some ends of operations by outcome: `8 writes succeeded`, `3 requests got no answer`.
+fn outcomes<'a>(run: &RunIndex<'_>, ends: impl Iterator<Item = &'a (EventId, usize)>) -> Vec<String> {
+    let (mut ok, mut failed, mut unknown) = (SortedMap::<&str, usize>::new(), 0, 0);
     for &(_, position) in ends {
-        let record = &run.trace.operations()[position];
-        let Some((_, end)) = &run.lives[position].end else { continue };
-        if shown.contains(&record.operation.id) {
-            continue;
-        }
-        match end {
-            End::Ok => *ended.ok.entry(op_kind(&record.operation.op)).or_default() += 1,
-            End::Failed => ended.failed += 1,
-            End::GaveUp => ended.unknown += 1,
+        match run.lives[position].end {
+            Some((_, End::Ok)) => {
+                *ok.entry(op_kind(&run.trace.operations()[position].operation.op)).or_default() += 1
+            }
+            Some((_, End::Failed)) => failed += 1,
+            Some((_, End::GaveUp)) => unknown += 1,
+            None => {}
         }
     }
-    ended
+
+    let succeeded: Vec<String> = ok.iter().map(|(kind, count)| count_of(*count, kind)).collect();
+    let mut parts = Vec::from_iter((!succeeded.is_empty()).then(|| format!("{} succeeded", listed(&succeeded))));
+    for (count, how) in [(failed, "failed"), (unknown, "got no answer")] {
+        parts.extend((count > 0).then(|| format!("{} {how}", count_of(count, "request"))));
+    }
+    parts
 }
 
 /// The number of operations of one kind by outcome, and the fate of those with an unknown outcome.
@@ -136,18 +173,19 @@ impl Tally {
     }
 }
 
-/// Counts the operations of each kind. `lost` has the acknowledged writes that are lost, if a check determined them. `is_partial`: the
+/// Counts the operations of each kind, as `kind_of` names it. `lost` has the acknowledged writes that are lost, if a check determined them. `is_partial`: the
 /// trace may lack events.
 pub(super) fn tallies(
     run: &RunIndex<'_>,
     lost: Option<&BTreeSet<OperationId>>,
     is_partial: bool,
+    kind_of: fn(&Op) -> &'static str,
 ) -> SortedMap<&'static str, Tally> {
     let mut tallies: SortedMap<&'static str, Tally> = SortedMap::new();
     let fates = fates(run);
     let shows_losses = lost.is_some() || !is_partial && applies_writes(run) && !run.omissions.in_appended();
     for (position, (record, life)) in run.trace.operations().iter().zip(&run.lives).enumerate() {
-        let tally = tallies.entry(op_kind(&record.operation.op)).or_default();
+        let tally = tallies.entry(kind_of(&record.operation.op)).or_default();
         let is_write = !record.operation.op.is_read();
         match &life.end {
             None => tally.pending += 1,

@@ -5,13 +5,15 @@ mod reading;
 mod truth;
 
 use super::*;
+use crate::{Beat, Caption};
 use pessimist_kernel::{
     Action, Law, LinkAction, LinkSelector, NodeAction, NodeSelector, Order, Pattern, Plan, Rule, Trigger,
 };
 use pessimist_node::{ClockChange, Cluster, Datum, DiskMode, FactKind, LocalSpan, Node, Op, Retry, SimSpan};
 use pessimist_protocols::{postcards, raft, single_server, two_generals};
 use pessimist_scenario::{RecordedRun, Run, Scenario, Session, library};
-use pessimist_trace::{COLUMNS, Lines, Trace, width};
+use pessimist_trace::hung;
+use pessimist_trace::{COLUMNS, Lines, Trace};
 use std::sync::Arc;
 
 pub(crate) fn rule(label: &str, trigger: Trigger, after: Option<Law>, action: Action) -> Rule {
@@ -142,8 +144,20 @@ pub(crate) fn input(name: &str, run: &dyn Session) -> StoryInput {
     }
 }
 
+/// Returns a story with a list of its captions in place of the diagram.
 pub(crate) fn tell(trace: &Trace, input: &StoryInput) -> Vec<String> {
-    Story::new(&RunIndex::from_trace(trace), input).printed().lines()
+    let run = RunIndex::from_trace(trace);
+    let story = Story::new(&run, input);
+    let mut printed = story.printed();
+    printed.body.splice(..0, captions(&story.beats()));
+    printed.lines()
+}
+
+pub(crate) fn captions(beats: &[Beat]) -> Vec<String> {
+    let mut captions: Vec<&Caption> =
+        beats.iter().flat_map(|beat| &beat.captions).filter(|it| !it.text.is_empty()).collect();
+    captions.sort_by_key(|caption| (caption.event, caption.order));
+    captions.iter().flat_map(|caption| hung(&format!("{:>6}  ", caption.event.to_string()), &caption.text)).collect()
 }
 
 fn verdict(standing: Standing, reason: &str) -> Judgement {
@@ -152,7 +166,7 @@ fn verdict(standing: Standing, reason: &str) -> Judgement {
 
 /// Returns a question about this run, without a prediction.
 fn posed(asked: Asked) -> Posed {
-    Posed { asked, runs: None, sure: None }
+    Posed { asked, runs: None, sure: None, frequency: None }
 }
 
 fn predict_n5(posed: &mut Posed) {
@@ -180,54 +194,15 @@ fn question(run: &dyn Session) -> Asked {
 fn a_story_shows_the_event_at_which_a_condition_is_false() {
     let run = run(nemesis(9));
     let calm = input("nemesis", &run);
-    let shows = |lines: &[String], event: EventId| lines.iter().any(|line| line.ends_with(&format!(" {event}")));
+    let shows =
+        |lines: &[String], event: EventId| lines.iter().any(|line| line.trim().starts_with(&format!("{event} ")));
     let lines = tell(run.trace(), &calm);
     let answers = run.trace().facts().filter(|(.., fact)| fact.kind() == FactKind::Returned);
     let hidden = answers.map(|(event, ..)| event).filter(|event| !shows(&lines, *event)).nth(20).unwrap();
     let breaches = vec![Breach::Condition { at: hidden, text: "x < 20".to_owned() }];
     let lines = tell(run.trace(), &StoryInput { breaches, verdicts: Vec::new(), ..calm });
-    let own: Vec<&String> = lines.iter().filter(|line| line.ends_with(&format!(" {hidden}"))).collect();
+    let own: Vec<&String> = lines.iter().filter(|line| line.trim().starts_with(&format!("{hidden} "))).collect();
     assert!(own.len() == 2 && own[0].contains("learns that") && own[1].contains("is FALSE"), "{}", lines.join("\n"));
-}
-
-/// Each question has its own lines, in any script, and an answer changes no line before them.
-#[test]
-fn the_reported_line_ranges_of_questions_are_correct() {
-    let run = run(leader_crash(42));
-    let texts = [
-        "¿Quién será el líder?",
-        "Qui sera le prochain « chef » ? L’élection décide.",
-        "领导者沉默以后，谁会成为下一个领导者？没有人知道答案，因为超时是随机的，而且没有任何消息会告诉你这一点。",
-        "من سيكون القائد؟",
-        "👩\u{200d}🚀?",
-        "n4, leader of term 1, CRASHES. Nobody is told.",
-        "THE RUN",
-        "¿Quién será el líder?",
-        &"Why is that so, and what follows from it? ".repeat(30),
-    ];
-    let asked = question(&run);
-    let questions = texts.iter().map(|text| posed(Asked { text: (*text).to_owned(), ..asked.clone() })).collect();
-    let mut input = StoryInput { questions, ..input("any", &run) };
-    let index = RunIndex::from_trace(run.trace());
-    let with_ranges = |input: &StoryInput| {
-        let printed = Story::new(&index, input).printed();
-        let ranges = printed.questions.clone();
-        (printed.lines(), ranges)
-    };
-    let (open, ranges) = with_ranges(&input);
-    let letters = |text: &str| text.replace([' ', '?'], "");
-    for (text, range) in texts.iter().zip(&ranges) {
-        assert!(open[range.start].starts_with("         ?  "), "{text}: {open:?}");
-        assert!(letters(&open[range.clone()].concat()).starts_with(&letters(text)), "{text}: {open:?}");
-    }
-    assert!(open.iter().all(|line| width(line) <= COLUMNS));
-    for number in 0..texts.len() {
-        predict_n5(&mut input.questions[number]);
-        let (lines, now) = with_ranges(&input);
-        assert_eq!(lines[..now[0].start], open[..ranges[0].start]);
-        let later = number + 1..texts.len();
-        assert!(later.clone().all(|other| lines[now[other].clone()] == open[ranges[other].clone()]));
-    }
 }
 
 fn scenario<N: Node>(name: &str, text: &str) -> (Scenario, Run<N>)
@@ -291,7 +266,7 @@ where
     input.questions = asked(&scenario, &run);
     let lines = tell(run.trace(), &input);
     insta::assert_snapshot!(name.replace('/', "-"), lines.join("\n"));
-    well_formed(&lines, run.trace());
+    well_formed(&lines);
 }
 
 #[test]
@@ -319,36 +294,22 @@ fn stories_of_raft_runs_are_unchanged() {
     }
 }
 
-/// Returns the sum of the numbers in square brackets.
-fn bracketed(lines: &[String]) -> usize {
-    let counts = lines
-        .iter()
-        .filter_map(|line| line.rsplit_once('[')?.1.split_once(" event")?.0.replace(',', "").parse::<usize>().ok());
-    counts.sum::<usize>()
-}
-
-fn well_formed(lines: &[String], trace: &Trace) {
+fn well_formed(lines: &[String]) {
     let story = lines.join("\n");
-    assert!(lines.len() <= LINES, "{} lines\n{story}", lines.len());
     for line in lines {
         assert!(line.len() <= COLUMNS, "too long: {line}\n{story}");
         assert!(line.bytes().all(|byte| (b' '..=b'~').contains(&byte)), "not plain: {line:?}");
         assert_eq!(line.trim_end(), line);
     }
-    // In a short run each handler has a line, so only a section that leaves one out has counts.
-    match trace.len() < moments::SMALL {
-        true => assert_eq!(bracketed(lines) > 0, story.contains(" more line"), "{story}"),
-        false => assert_eq!(bracketed(lines), trace.len(), "{story}"),
-    }
 }
 
 #[test]
-fn every_story_fits_and_its_counts_add_up() {
+fn every_story_is_plain_and_fits_into_the_columns() {
     for seed in 0..6 {
         for plan in [leader_crash(seed), partition(seed), lossy(seed), tiny(seed), nemesis(seed)] {
             let run = run(plan);
             let input = input("any", &run);
-            well_formed(&tell(run.trace(), &input), run.trace());
+            well_formed(&tell(run.trace(), &input));
         }
     }
 }
@@ -366,7 +327,7 @@ fn a_story_with_many_long_verdicts_fits() {
         })
         .collect();
     input.questions = vec![posed(question(&run))];
-    well_formed(&tell(run.trace(), &input), run.trace());
+    well_formed(&tell(run.trace(), &input));
 }
 
 /// Returns the story of a run with faults that exist from the start.
@@ -374,7 +335,7 @@ fn story_of(plan: Plan, from_start: Vec<Fault>) -> String {
     let run = run(plan);
     let input = StoryInput { from_start, ..input("any", &run) };
     let lines = tell(run.trace(), &input);
-    well_formed(&lines, run.trace());
+    well_formed(&lines);
     lines.join("\n")
 }
 
@@ -392,20 +353,22 @@ fn on(plan: &Plan, name: &str) -> NodeSelector {
 
 #[test]
 fn turning_points_of_every_section_come_before_other_moments() {
-    let story = story_of(leader_crash(42), Vec::new());
-    let sections: Vec<&str> = story.split("\n\n").filter(|part| part.contains("[")).collect();
-    assert_eq!(sections.len(), 3, "{story}");
-    says(sections[0], &["n4 LEADS term 1", "c1 asks to write y=7"]);
-    says(sections[1], &["n4, the leader of term 1, CRASHES", "c1 has given up on 3 writes", "n2 LEADS term 2"]);
-    says(sections[2], &["n4 restarts", "n4 follows n2 in term 2, and has copied entries 10 to 18"]);
-    assert!(!story.contains("untold") && !story.contains("that is all"), "{story}");
+    let run = run(leader_crash(42));
+    let scenes = Story::new(&RunIndex::from_trace(run.trace()), &input("any", &run)).scenes();
+    let parts = scenes.chunk_by(|one, next| one.part == next.part);
+    let sections: Vec<String> =
+        parts.map(|part| part.iter().map(|it| format!("{} ", it.main.text)).collect()).collect();
+    assert_eq!(sections.len(), 3, "{sections:?}");
+    says(&sections[0], &["n4 LEADS term 1", "c1 asks to write y=7"]);
+    says(&sections[1], &["n4, the leader of term 1, CRASHES", "c1 has given up on 3 writes", "n2 LEADS term 2"]);
+    says(&sections[2], &["n4 restarts", "n4 follows n2 in term 2, and has copied entries 10 to 18"]);
 }
 
 #[test]
-fn no_heading_and_no_fault_above_a_question_names_a_later_fault() {
+fn no_fault_above_a_question_names_a_later_end() {
     let run = run(nemesis(9));
     let story = |questions| tell(run.trace(), &StoryInput { questions, ..input("any", &run) });
-    says(&story(Vec::new()).join("\n"), &["THE RUN: ", " crashes, ", ", until "]);
+    says(&story(Vec::new()).join("\n"), &[", until "]);
     let faults = run.trace().faults();
     for fault in &faults[..faults.len() - 1] {
         let before = EventId(fault.event.0 + 1);
@@ -414,7 +377,7 @@ fn no_heading_and_no_fault_above_a_question_names_a_later_fault() {
         let above = above.flat_map(|line| line.split_whitespace()).collect::<Vec<_>>().join(" ");
         let now: f64 = run.trace().clock(fault.event).trim().parse().unwrap();
         let mut ends = above.split("until ").skip(1).filter_map(|rest| rest.split(' ').next()?.parse::<f64>().ok());
-        assert!(!above.contains(" crashes, ") && ends.all(|end| end <= now), "{}", lines.join("\n"));
+        assert!(ends.all(|end| end <= now), "{}", lines.join("\n"));
     }
 }
 
@@ -423,8 +386,9 @@ fn a_section_without_turning_points_gets_no_heading() {
     let mut plan = leader_crash(42);
     plan.rules.insert(0, rule("early", at(1), None, Action::Node(NodeAction::Pause, on(&plan, "n1"))));
     plan.rules.truncate(2);
-    let story = story_of(plan, Vec::new());
-    assert!(!story.contains("BEFORE THE FIRST FAULT"), "{story}");
+    let run = run(plan);
+    let scenes = Story::new(&RunIndex::from_trace(run.trace()), &input("any", &run)).scenes();
+    assert!(scenes.iter().all(|scene| scene.part != "BEFORE THE FIRST FAULT"), "{scenes:?}");
 }
 
 #[test]
@@ -482,13 +446,13 @@ fn a_forced_candidacy_and_its_fault_share_one_line() {
 }
 
 #[test]
-fn two_faults_of_one_instant_share_a_line() {
+fn two_faults_of_one_instant_are_both_told() {
     let mut plan = leader_crash(42);
     plan.rules.truncate(2);
     for name in ["n1", "n2"] {
         plan.rules.push(rule("", at(1500), None, Action::Node(NodeAction::Pause, on(&plan, name))));
     }
-    says(&story_of(plan, Vec::new()), &["n1 PAUSES. n2 PAUSES."]);
+    says(&story_of(plan, Vec::new()), &["n1 PAUSES.", "n2 PAUSES."]);
 }
 
 #[test]
@@ -506,7 +470,7 @@ fn expected_violations_have_their_own_line_and_other_claims_share_lines() {
 fn figure_8_has_a_line_for_each_step() {
     let (_, run) = scenario::<raft::Raft>("raft/figure-8", include_str!("../../../scenarios/raft/figure-8.ron"));
     let lines = tell(run.trace(), &input("figure-8", &run));
-    well_formed(&lines, run.trace());
+    well_formed(&lines);
     let story = lines.join("\n");
     let counts = ["CUT OFF", "CANNOT HEAR", " CRASHES", " restarts. Its disk", " LEADS "]
         .map(|word| story.matches(word).count());
@@ -554,7 +518,7 @@ fn free_answers_are_judged_only_if_comparing_words_can_decide() {
 fn the_notation_of_a_real_run_is_spoken_in_words() {
     let run = run(partition(5));
     let input = StoryInput { verbose: true, ..input("any", &run) };
-    let spoken = Story::new(&RunIndex::from_trace(run.trace()), &input).narrated(&[]).join("\n");
+    let spoken = Story::new(&RunIndex::from_trace(run.trace()), &input).narrated(Vec::new()).join("\n");
     says(&spoken, &["n1 and n2 are cut off from n3", "asks to write x equals 1 (event 6)"]);
     let (gives_up, ..) = run.trace().facts().find(|(.., fact)| fact.kind() == FactKind::TimedOut).unwrap();
     says(

@@ -19,7 +19,7 @@ pub(super) struct Attempt {
 pub fn origin(trace: &Trace, event: EventId) -> EventId {
     let mut at = trace.handler_of(event);
     while let Some(cause) = trace.record(at).cause().filter(|_| trace.record(at).kind() == EventKind::SyncDone) {
-        at = cause;
+        at = trace.handler_of(cause);
     }
     at
 }

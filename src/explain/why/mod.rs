@@ -22,7 +22,7 @@ mod violation;
 mod tests;
 
 pub use all::{past_lines, whole_past};
-pub(crate) use attempts::origin;
+pub use attempts::origin;
 pub use deciding::Blame;
 pub use faults::bearing_faults;
 pub use fields::message_fields;
@@ -46,8 +46,8 @@ use pessimist_trace::{
 };
 use std::sync::Arc;
 
-/// The usual size of an explanation.
-pub const STEPS: usize = 12;
+/// Maximum number of direct causes that are followed from an event.
+const LONGEST_CHAIN: usize = 24;
 /// Maximum number of messages in a short story: our choice, two screens.
 const SHORT_STORY: usize = 40;
 /// The column at which notes begin, if the words leave room.
@@ -124,16 +124,14 @@ pub struct CausalStep {
     pub note: Option<String>,
 }
 
-/// Returns the steps that led to an event, in the order of the run: those of its message chart. `most` limits its size: with [`STEPS`],
-/// the chart fills a screen.
+/// Returns the steps that led to an event, in the order of the run: the most relevant ones of its chart.
 ///
 /// The event itself is the last step, unless later events show that it breaks a promise: the loss of a write follows
 /// its acknowledgement. The list is empty if the trace has no such event.
 ///
 /// A trace does not contain the content of messages and the changes in nodes' states. `replayer` provides them, if it can.
-pub fn why(trace: &Trace, event: EventId, most: usize, replayer: &mut dyn Replayer) -> Vec<CausalStep> {
-    let request = ChartRequest::new(event);
-    chart(trace, request.within(COLUMNS, most.max(3).saturating_mul(request.lines) / STEPS), replayer).drawn_steps()
+pub fn why(trace: &Trace, event: EventId, replayer: &mut dyn Replayer) -> Vec<CausalStep> {
+    chart(trace, ChartRequest::new(event), replayer).main_steps()
 }
 
 /// Returns the reason for an event as a message chart.
@@ -151,11 +149,11 @@ pub fn chart(trace: &Trace, request: ChartRequest, replayer: &mut dyn Replayer) 
 
     let causes = replayer.causes(event);
     let steps = match blames.is_empty() {
-        true => explainer.steps_of_event(event, causes),
-        false => explainer.steps_of_violations(&blames, &causes.unwrap_or_default()),
+        true => explainer.steps_of_event(event, causes.clone()),
+        false => explainer.steps_of_violations(&blames, &causes.clone().unwrap_or_default()),
     };
     let chosen = explainer.with_origins(steps, event, !blames.is_empty(), replayer);
-    Chart::new(&explainer, request, chosen, replayer)
+    Chart::new(&explainer, request, chosen, replayer).with_faults_from_start(&causes.unwrap_or_default())
 }
 
 fn step_lines(steps: &[CausalStep]) -> Vec<String> {
@@ -265,7 +263,7 @@ impl<'a> Explainer<'a> {
 
     /// Returns an event, its nearest direct causes and the beginning of its call, in the order of the run.
     fn chain(&self, event: EventId) -> Vec<CausalStep> {
-        let causes = std::iter::once(event).chain(self.ancestors(event)).take(2 * STEPS);
+        let causes = std::iter::once(event).chain(self.ancestors(event)).take(LONGEST_CHAIN);
         sorted_distinct(causes.chain(self.call_of(event))).into_iter().map(|id| self.step(id)).collect()
     }
 

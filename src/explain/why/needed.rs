@@ -46,7 +46,7 @@ pub enum Certainty {
 
 impl Causes {
     /// Returns all faults in the order of the run.
-    pub(super) fn faults(&self) -> Vec<&NeededFault> {
+    pub(crate) fn faults(&self) -> Vec<&NeededFault> {
         let mut faults: Vec<&NeededFault> = self.needed.iter().chain(&self.replaceable).collect();
         faults.shared_sort_by_key(|fault| fault.event);
         faults

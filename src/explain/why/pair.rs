@@ -1,9 +1,12 @@
 //! `why` with two events: says whether one happened before the other (Lamport, 1978), and shows this with a chain of
 //! messages and with their vector clocks.
 
-use crate::chart::{Chart, ChartRequest};
+use crate::beats::Beat;
+use crate::chart::Chart;
 use pessimist_node::{EventId, Fact, NodeId};
-use pessimist_trace::{COLUMNS, Cells, Trace, count_of, event_text, hung, plain, width, wrap};
+use pessimist_trace::{
+    COLUMNS, Cells, EventKind, Trace, as_sentence, count_of, event_text, hung, lane_name, plain, width, wrap,
+};
 use std::cmp::Ordering;
 
 /// Maximum number of entries of a clock that are all shown. Of more, those that are zero in both clocks are left out.
@@ -49,7 +52,13 @@ impl<'a> Pair<'a> {
     /// Returns the chain as a chart, if there is one.
     pub fn chart(&self) -> Option<Chart> {
         let last = self.chain.last()?;
-        Some(Chart::from_chain(self.trace, ChartRequest::new(*last), &self.chain))
+        let beat = |event: &EventId| match self.trace.record(*event).kind() {
+            EventKind::Send | EventKind::Deliver | EventKind::Lost => {
+                Beat { events: vec![*event], ..Beat::default() }
+            }
+            _ => Beat::with_effect(*event, as_sentence(self.trace.cluster(), &event_text(self.trace, *event))),
+        };
+        Some(Chart::of_steps("CHAIN", *last, self.chain.iter().map(beat).collect()))
     }
 
     /// Returns the answer, the two events, and what the answer means.
@@ -248,7 +257,7 @@ impl<'a> Pair<'a> {
     }
 
     fn name(&self, node: NodeId) -> String {
-        plain(self.trace.cluster().name(node))
+        plain(lane_name(self.trace.cluster(), node))
     }
 }
 

@@ -1,29 +1,25 @@
 //! Explanations of the events of whole runs.
 
 use super::*;
-use crate::story::tests::{all, every, rule, run, run_with, tell};
-use crate::{Glyphs, StoryInput};
+use crate::StoryInput;
+use crate::story::tests::{all, captions, every, rule, run, run_with, tell};
 use pessimist_kernel::{Action, Law, NodeAction, NodeSelector, Plan};
 use pessimist_node::{Cluster, DiskMode, FactKind, LocalSpan, Node, NodeId, SimSpan, SimTime};
 use pessimist_protocols::raft;
 use pessimist_scenario::Session;
 
 fn text(trace: &Trace, event: EventId) -> String {
-    chart(trace, ChartRequest::new(event), &mut ()).lines(Glyphs::Ascii).join("\n")
+    let steps = why(trace, event, &mut ());
+    format!("WHY {event}\n{}", step_lines(&steps).join("\n"))
 }
 
 #[test]
-fn without_a_replay_each_event_has_a_chart_that_fits() {
+fn without_a_replay_each_event_has_a_chart_that_ends_with_it() {
     for (name, plan) in all() {
         let run = run(plan);
         for event in run.trace().ids().step_by(if pessimist_testing::all_cases() { 23 } else { 301 }) {
             let chart = chart(run.trace(), ChartRequest::new(event), &mut ());
-            assert_eq!(chart.rows.last().map(|row| row.event), Some(event), "{name}");
-            let lines = chart.lines(Glyphs::Ascii);
-            assert!(
-                lines.len() <= 22 && lines.iter().all(|line| line.len() <= COLUMNS && line.is_ascii()),
-                "{name}: {lines:#?}"
-            );
+            assert_eq!(chart.main_events().last(), Some(&event), "{name}");
         }
     }
 }
@@ -57,7 +53,7 @@ fn explanations_of_raft_runs_are_unchanged() {
 fn an_event_that_does_not_exist_has_no_explanation() {
     let (_, plan) = all().swap_remove(5);
     let run = run(plan);
-    assert_eq!(why(run.trace(), EventId(u32::MAX), STEPS, &mut ()), []);
+    assert_eq!(why(run.trace(), EventId(u32::MAX), &mut ()), []);
 }
 
 /// Returns a plan with three servers that crash often and forget their votes.
@@ -109,8 +105,8 @@ fn two_leaders_in_one_term_are_explained_by_the_forgotten_vote() {
         next: vec![format!("pessimist view raft/forgotten-vote --seed {seed} --at {}", second.0)],
     };
     let blame = Blame { at: second.0, culprits: vec![first.0, second.0], deciders: &[], has_picture: false };
-    let lines =
-        Report::new(&RunIndex::from_trace(run.trace()), violation, &blame, &Causes::default(), &mut ()).lines();
+    let report = Report::new(&RunIndex::from_trace(run.trace()), violation, &blame, &Causes::default(), &mut ());
+    let lines = report.lines(captions(&report.chart.as_ref().unwrap().beats));
     assert!(lines.iter().all(|line| line.len() <= COLUMNS && line.is_ascii()));
     assert!(lines.iter().any(|line| line.contains("property breaks here")), "{}", lines.join("\n"));
     insta::assert_snapshot!("forgotten-vote", lines.join("\n"));

@@ -5,7 +5,7 @@
 
 use super::fields::message_fields;
 use super::{Blame, CausalStep, Causes, Explainer, Replayer, double_voters, merge, wrapped};
-use crate::chart::{Chart, ChartRequest, Chosen, Glyphs};
+use crate::chart::{Chart, ChartRequest, Chosen};
 use crate::events::{adjacent_effects, disk_before, is_sent_to};
 use crate::lists::sorted_distinct;
 use crate::run_index::{RunIndex, arrival_behind};
@@ -44,7 +44,8 @@ pub struct Report {
     violation: Violation,
     /// A sentence for each node that voted twice.
     double_voters: Vec<String>,
-    chart: Option<Chart>,
+    /// The events that led to it; `None` for a secondary violation.
+    pub chart: Option<Chart>,
 }
 
 impl Report {
@@ -69,55 +70,69 @@ impl Report {
         let doubles = explainer.double_votes(&blame.culprits);
         let steps = explainer.steps_of_violations(std::slice::from_ref(blame), causes);
         let chosen = Chosen { steps, minor: Vec::new(), is_failure: true, is_minimal: false };
-        let chart = Some(Chart::new(&explainer, ChartRequest::new(blame.at), chosen, replayer));
+        let chart = Some(
+            Chart::new(&explainer, ChartRequest::new(blame.at), chosen, replayer).with_faults_from_start(causes),
+        );
         let double_voters = double_voters::describe(run, &doubles, &blame.culprits, replayer);
         Report { violation, double_voters, chart }
     }
 
-    /// Returns the report for a terminal.
-    pub fn lines(&self) -> Vec<String> {
-        let Report { violation, double_voters, chart } = self;
-        let at = violation.at.filter(|_| violation.picture.is_empty());
-        let at = at.map(|at| format!(" at {at}")).unwrap_or_default();
-        let mut lines = wrapped("BROKEN  ", &format!("{}{at}: {}", violation.name, violation.headline));
-        lines.extend(wrapped("  property  ", &violation.promised));
+    /// Returns the report for a terminal, if it stands alone. `diagram` has the lines of its chart.
+    pub fn lines(&self, diagram: Vec<String>) -> Vec<String> {
+        let heading =
+            wrapped("BROKEN  ", &format!("{}{}: {}", self.violation.name, self.place(), self.violation.headline));
+        let conclusions = self.conclusions().flat_map(|text| wrapped("", text)).collect();
+        [heading, self.observations("  "), diagram, conclusions, commands(&self.violation)].concat()
+    }
+
+    /// Returns the words for the event that breaks the promise. A picture has no such event.
+    pub fn place(&self) -> String {
+        let at = self.violation.at.filter(|_| self.violation.picture.is_empty());
+        at.map(|at| format!(" at {at}")).unwrap_or_default()
+    }
+
+    /// Returns the lines below the violation's verdict.
+    pub fn evidence(&self) -> Vec<String> {
+        let conclusions: Vec<&str> = self.conclusions().collect();
+        let conclusion = (!conclusions.is_empty()).then(|| wrapped("    reason    ", &conclusions.join(" ")));
+        [self.observations("    "), conclusion.unwrap_or_default()].concat()
+    }
+
+    /// Returns the promise, and what contradicts it.
+    fn observations(&self, indent: &str) -> Vec<String> {
+        let Report { violation, double_voters, .. } = self;
+        let wrapped = |label: &str, text: &str| wrapped(&format!("{indent}{label:10}"), text);
+        let mut lines = wrapped("property", &violation.promised);
         lines.extend(violation.picture.iter().cloned());
         for (index, seen) in violation.seen.iter().enumerate().filter(|_| violation.picture.is_empty()) {
-            lines.extend(wrapped(if index == 0 { "  seen      " } else { "            " }, seen));
+            lines.extend(wrapped(if index == 0 { "seen" } else { "" }, seen));
         }
-        lines.extend(double_voters.iter().map(|text| format!("  {text}")));
-        lines.extend(chart.iter().flat_map(|chart| chart.lines(Glyphs::Ascii)));
-        lines.extend(self.lesson());
-        violation.insight.iter().for_each(|text| lines.extend(wrapped("", text)));
-        lines.extend(commands(violation));
+        lines.extend(double_voters.iter().flat_map(|text| wrapped("", text)));
         lines
     }
 
-    /// Returns the report for a screen reader.
-    pub(crate) fn narrated(&self) -> Vec<String> {
-        let Report { violation, double_voters, chart } = self;
+    fn conclusions(&self) -> impl Iterator<Item = &str> {
+        let lesson = (!self.double_voters.is_empty()).then_some(MAJORITIES);
+        lesson.into_iter().chain(self.violation.insight.iter().map(String::as_str))
+    }
+
+    /// Returns the report for a screen reader. `steps` has the sentences of its chart.
+    pub fn narrated(&self, steps: Vec<String>) -> Vec<String> {
+        let Report { violation, double_voters, .. } = self;
         let at = violation.at.map(|at| format!(" at {at}")).unwrap_or_default();
         let mut lines =
             vec![sentence(&format!("The property {} was broken{at}: {}", violation.name, violation.headline))];
         lines.push(sentence(&format!("The property: {}", violation.promised)));
         lines.extend(violation.seen.iter().map(|seen| sentence(&format!("Seen instead: {seen}"))));
         lines.extend(double_voters.iter().cloned());
-        if let Some(chart) = chart {
-            lines.push("How it happened, step by step.".to_owned());
-            lines.extend(chart.narrated());
-        }
-        lines.extend(self.lesson());
-        lines.extend(violation.insight.iter().map(|text| sentence(text)));
+        lines.extend((!steps.is_empty()).then(|| "How it happened, step by step.".to_owned()));
+        lines.extend(steps);
+        lines.extend(self.conclusions().map(sentence));
         if !violation.next.is_empty() {
             lines.push("To examine it, run:".to_owned());
             lines.extend(violation.next.iter().map(|command| plain(command)));
         }
         lines
-    }
-
-    /// Returns the lesson of a double vote, if there is one.
-    fn lesson(&self) -> Option<String> {
-        (!self.double_voters.is_empty()).then(|| MAJORITIES.to_owned())
     }
 }
 

@@ -2,7 +2,7 @@
 //! messages.
 
 use super::{ForeignLog, LogMistake};
-use pessimist_explain::{CausalStep, STEPS, why};
+use pessimist_explain::{CausalStep, why};
 use pessimist_kernel::{RuleId, StopReason};
 use pessimist_node::{Badge, EventId, NodeId, SimTime};
 use pessimist_scenario::{Moment, NodePicture, Picture, Session, Work};
@@ -72,7 +72,7 @@ impl Session for LogSession {
     }
 
     fn why(&mut self, event: EventId) -> Vec<CausalStep> {
-        why(&self.0, event, STEPS, &mut ())
+        why(&self.0, event, &mut ())
     }
 
     fn fork(&self, _: &Arc<Work>) -> Option<Box<dyn Session>> {

@@ -341,7 +341,7 @@ impl Client {
 fn explain_error_at_answer(ctx: &mut Ctx<Cristian>, estimate: &Estimate, statement: &Statement, during: LocalSpan) {
     let rest = LocalSpan(estimate.error.0.saturating_sub(during.0));
     rule!(ctx, CRISTIAN "5. State the error":
-        "states {time} +/- {error} ms: {rest} for round trip and server, {drift} for drift, {to_slew} to slew",
+        "states {time} s +/- {error} ms: {rest} for round trip and server, {drift} for drift, {to_slew} to slew",
         time = LocalTime(statement.time), error = millis(statement.error), rest = hundredths(rest),
         drift = hundredths(during + statement.drift), to_slew = hundredths(statement.to_slew));
 }
@@ -349,7 +349,7 @@ fn explain_error_at_answer(ctx: &mut Ctx<Cristian>, estimate: &Estimate, stateme
 /// Declares what the error consists of between two answers.
 fn explain_error_at_poll(ctx: &mut Ctx<Cristian>, estimate: &Estimate, statement: &Statement) {
     rule!(ctx, CRISTIAN "5. State the error":
-        "states {time} +/- {error} ms: {last} from the last answer, {drift} for drift since, {to_slew} to slew",
+        "states {time} s +/- {error} ms: {last} from the last answer, {drift} for drift since, {to_slew} to slew",
         time = LocalTime(statement.time), error = millis(statement.error), last = hundredths(estimate.error),
         drift = hundredths(statement.drift), to_slew = hundredths(statement.to_slew));
 }

@@ -4,22 +4,15 @@
 
 use super::cells::telling_rows;
 use super::contents::Contents;
-use super::drawing::{Drawing, charted_events, with_facts_and_ends};
+use super::drawing::Drawing;
 use super::failures::Failure;
 use super::model::{Diagram, Fate};
+use super::telling::selection::with_whole_broadcasts;
 use pessimist_explain::{Chart, ChartRequest, sorted_distinct};
 use pessimist_node::EventId;
 use pessimist_scenario::Session;
-use pessimist_trace::{EventKind, MOST_DRAWN, Trace};
-use std::iter::successors;
+use pessimist_trace::{MOST_DRAWN, Trace};
 use std::ops::Range;
-
-/// The width of the chart whose rows are taken. No caption wraps in it, so its lines count its rows.
-const CHART_COLUMNS: usize = 400;
-/// Number of lines of a chart that are not rows: the names of the lanes, and the count of further steps.
-const CHART_FRAME: usize = 2;
-/// Maximum number of charts that are tried, because each repeats parts of the run. Our choice.
-const MOST_CHARTS: usize = 5;
 
 /// A diagram of the events that make the point of a run.
 pub struct Argument {
@@ -39,21 +32,19 @@ impl Argument {
         let mut drawing = Drawing::from_session(session, "");
         drawing.failures.push(failure.clone());
 
-        let mut best = drawing.argument_of_reason(event, rows, rows);
+        let chart = drawing.session.chart(ChartRequest::new(event));
+        let all: Vec<EventId> = chart.steps.iter().map(|step| step.event).collect();
+        let mut best = drawing.part_of_reason(&chart, all.clone());
 
-        // A diagram needs more rows than its chart, such as one for the timer that sends a message, so smaller charts are tried.
-        let mut sizes = if best.fits(rows) { 0..0 } else { rows / 3..rows };
-        for _ in 1..MOST_CHARTS {
-            if sizes.is_empty() {
-                break;
-            }
-
-            let middle = sizes.start.midpoint(sizes.end);
-            let tried = drawing.argument_of_reason(event, middle, rows);
-            sizes = if tried.fits(rows) { middle + 1..sizes.end } else { sizes.start..middle };
-            if tried.fits(rows) || !best.fits(rows) {
-                best = tried;
-            }
+        if !best.fits(rows) {
+            let mut with_beats = |count: usize| {
+                let beats = chart.beats.iter().take(count);
+                drawing.part_of_reason(&chart, beats.flat_map(|beat| beat.events.clone()).collect())
+            };
+            let counts: Vec<usize> = (1..=chart.beats.len()).collect();
+            let count = counts.partition_point(|count| with_beats(*count).fits(rows));
+            best = with_beats(count);
+            best.hidden = count_hidden(drawing.session.trace(), &all, &best.diagram);
         }
         Argument { contents: drawing.contents, ..best }
     }
@@ -87,19 +78,6 @@ impl Argument {
 }
 
 impl Drawing<'_> {
-    /// Draws all steps of the reason for an event if they fit into `rows` rows, and otherwise those of a chart with `size` rows.
-    fn argument_of_reason(&mut self, event: EventId, size: usize, rows: usize) -> Argument {
-        let chart = self.session.chart(ChartRequest::new(event).within(CHART_COLUMNS, size + CHART_FRAME));
-        let all: Vec<EventId> = chart.steps.iter().map(|step| step.event).collect();
-        let whole = self.part_of_reason(&chart, all.clone());
-        if whole.fits(rows) {
-            return whole;
-        }
-
-        let part = self.part_of_reason(&chart, charted_events(&chart));
-        Argument { hidden: count_hidden(self.session.trace(), &all, &part.diagram), ..part }
-    }
-
     fn part_of_reason(&mut self, chart: &Chart, mut events: Vec<EventId>) -> Argument {
         events.push(chart.request.event);
         let (events, last) = self.read_reason(chart, events);
@@ -111,7 +89,8 @@ impl Drawing<'_> {
     fn argument(&mut self, events: Vec<EventId>) -> Argument {
         let events = sorted_distinct(events);
         let (first, last) = (events[0], events[events.len() - 1]);
-        let diagram = self.plain_diagram(events);
+        let mut diagram = self.plain_diagram(events);
+        self.conventions.names.describe(&mut diagram, self.session.trace());
         Argument { diagram, contents: Contents::default(), first, last, hidden: 0 }
     }
 }
@@ -124,30 +103,4 @@ fn count_hidden(trace: &Trace, events: &[EventId], diagram: &Diagram) -> usize {
     };
     let handlers = sorted_distinct(events.iter().map(|event| trace.handler_of(*event)));
     handlers.iter().filter(|handler| trace.incarnation(**handler) != Some(0) && !is_drawn(handler)).count()
-}
-
-/// Adds the other copies of each message with their ends up to `last`. Without them, a broadcast would look like a private message.
-fn with_whole_broadcasts(trace: &Trace, mut events: Vec<EventId>, last: EventId) -> Vec<EventId> {
-    let sends = sorted_distinct(events.iter().flat_map(|event| copies_of(trace, *event)));
-    let ends = sends.iter().filter_map(|send| trace.end_of(*send)).collect();
-    events.extend(with_facts_and_ends(trace, ends, last));
-
-    // A timer or a request says why a message is sent. An arrival would bring its own message, and so on to the start of the run.
-    let handlers = sends.iter().map(|send| trace.handler_of(*send));
-    events.extend(handlers.filter(|handler| trace.record(*handler).kind() != EventKind::Deliver));
-
-    events.extend(sends.iter().filter(|send| **send <= last));
-    events
-}
-
-/// Returns the sendings of all copies of the message that an event sends, delivers or loses.
-fn copies_of(trace: &Trace, event: EventId) -> Vec<EventId> {
-    let is_send = |id: &EventId| trace.record(*id).kind() == EventKind::Send;
-    let Some(send) = [Some(event), trace.record(event).cause()].into_iter().flatten().find(is_send) else {
-        return Vec::new();
-    };
-
-    let handler = trace.handler_of(send);
-    let step = successors(Some(handler), |id| trace.next(*id)).take_while(|id| trace.handler_of(*id) == handler);
-    step.filter(|id| is_send(id) && trace.name(*id) == trace.name(send)).collect()
 }

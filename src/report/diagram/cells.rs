@@ -1,26 +1,36 @@
-//! Paints the end of a diagram for a terminal. Lanes are vertical, and each row has its words beside them.
+//! Paints a diagram for a terminal, in the debugger and in the output of commands. Lanes are vertical, and each row has its words
+//! beside them.
 
+mod colours;
 mod fitting;
+mod lanes;
+mod page;
+mod signs;
+
+pub(super) use lanes::nodes_of;
+pub use lanes::short_lane_names;
+pub use page::Medium;
+pub(super) use page::{Entry, Page, number_of};
+pub use signs::ascii;
 
 use super::conventions::Colour;
 use super::model::{Diagram, Fate, Message, Source, Step};
-use super::network::{group_by_side, partition};
+use super::network::partition;
 use super::notes::Weight;
 use super::rows::Row;
-use pessimist_explain::{Stroke, distinct, draw_strokes, short_names};
-use pessimist_node::{Cluster, EventId, Fact, NodeId};
-use pessimist_trace::{EventKind, count_of, width};
+use fitting::Parts;
+use lanes::{Lanes, TAIL};
+use pessimist_node::{EventId, Fact, NodeId};
+use pessimist_trace::{EventKind, count_of, lane_name, width};
+use signs::{Stroke, arrows};
 
-/// The least and the largest number of columns from one lane to the next.
-const PITCHES: (usize, usize) = (3, 9);
-/// The number of columns between a lane and the tail of a late message. Narrower lanes have no tails.
-const TAIL: usize = 2;
 /// Minimum number of columns for words if the rows also have their times.
 const WORDS_BESIDE_TIMES: usize = 56;
 
 /// The meaning of a piece of text. A sign or a word says the same.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Ink {
+    Plain,
     Faint,
     Bold,
     Fault,
@@ -84,7 +94,12 @@ pub fn paint_whole(diagram: &Diagram, source: Source<'_>, now: EventId, columns:
 /// arrival that has caused it.
 pub(super) fn telling_rows(diagram: &Diagram) -> Vec<Row> {
     let mut rows = diagram.rows();
-    let is_told = |step: &usize| diagram.steps[*step].is_blamed || !diagram.steps[*step].notes.is_empty();
+    let is_told = |index: &usize| {
+        let step = &diagram.steps[*index];
+        step.is_blamed
+            || !step.notes.is_empty()
+            || step.is_pinned && step.sends.iter().all(|it| diagram.messages[*it].fate != Fate::InFlight)
+    };
 
     for index in (0..rows.len()).rev() {
         let row = &rows[index];
@@ -110,26 +125,6 @@ fn recordings(diagram: &Diagram, source: Source<'_>) -> Vec<(NodeId, EventId)> {
     recording.map(|step| (step.node, step.event)).collect()
 }
 
-/// Returns the names of the lanes, and the lanes and the words of each row from the index `first` on, without colours.
-pub(super) fn paint_rows(
-    diagram: &Diagram,
-    source: Source<'_>,
-    rows: &[Row],
-    first: usize,
-    now: EventId,
-    columns: usize,
-) -> (Vec<Line>, Vec<(String, String)>) {
-    // Without colours, a tail looks like a lane.
-    let lanes = Lanes { has_tails: false, ..Lanes::new(diagram, source, &rows[first..], columns) };
-    let painter = Painter { diagram, source, lanes, now, recorded: Vec::new(), margin: 0 };
-
-    let painted = rows[first..].iter().zip(painter.grid(rows, first)).map(|(row, cells)| {
-        let words = painter.line(row, Cells::new(), first).parts.into_iter().map(|(text, _)| text);
-        (cells.iter().map(|(glyph, _)| glyph).collect(), words.collect())
-    });
-    (painter.names(), painted.collect())
-}
-
 pub(super) fn is_in_flight(diagram: &Diagram, row: &Row) -> bool {
     row.messages.first().is_some_and(|index| diagram.messages[*index].fate == Fate::InFlight)
 }
@@ -143,91 +138,6 @@ fn limit_flights(diagram: &Diagram, rows: &mut Vec<Row>, most: usize) -> usize {
 
     let first_kept = rows.len() - most.saturating_sub(1);
     rows.drain(first..first_kept).map(|row| row.messages.len()).sum()
-}
-
-struct Lanes {
-    /// The nodes that have a lane of their own. If there are others, they share one more.
-    nodes: Vec<NodeId>,
-    names: Vec<String>,
-    pitch: usize,
-    has_tails: bool,
-    /// The column of the first lane, and the width of all.
-    start: usize,
-    width: usize,
-}
-
-impl Lanes {
-    /// Lays out the lanes for these rows, on a screen with this number of columns.
-    fn new(diagram: &Diagram, source: Source<'_>, rows: &[Row], columns: usize) -> Self {
-        let cluster = source.trace.cluster();
-
-        // The lanes may take a little more than half of a line. The words of a row need the rest.
-        let room = columns * 11 / 20;
-        let most = room / PITCHES.0;
-        let count = cluster.len().min(most);
-
-        let mut nodes = lane_order(source, rows);
-        if nodes.len() > most {
-            // The nodes of the last rows keep their lanes. All others share the last lane.
-            let recent = by_last_row(diagram, cluster, rows);
-            nodes.retain(|node| recent[..most - 1].contains(node));
-        }
-
-        let pitch = wanted_pitch(cluster, columns, count).min(room / count).clamp(PITCHES.0, PITCHES.1);
-        let names = lane_names(cluster, &nodes, count, pitch);
-
-        // A name is centred above its lane, so the first lane leaves room for half of its name.
-        let start = width(&names[0]).saturating_sub(1) / 2 + 1;
-        let last = start + pitch * (count - 1);
-
-        // The last lane takes one column, and two more separate it from the words.
-        Lanes { nodes, names, pitch, has_tails: pitch >= 2 * TAIL, start, width: last + 3 }
-    }
-
-    fn column(&self, node: NodeId) -> usize {
-        self.start + self.pitch * self.nodes.iter().position(|lane| *lane == node).unwrap_or(self.nodes.len())
-    }
-}
-
-/// Returns the nodes from left to right. If the rows show a partition, the nodes of each side are neighbours, so that a wall fits between
-/// the sides. Of several partitions, the last one decides.
-fn lane_order(source: Source<'_>, rows: &[Row]) -> Vec<NodeId> {
-    let mut nodes = source.conventions.lanes.clone();
-
-    let cut = rows.iter().rev().find_map(|row| source.history.cut_at(row.event));
-    if let Some(sides) = cut.and_then(|cut| partition(source.trace, cut)) {
-        group_by_side(&mut nodes, &sides);
-    }
-
-    nodes
-}
-
-/// Returns all nodes: first those of the last row, then those of earlier rows, and then those that are in no row.
-fn by_last_row(diagram: &Diagram, cluster: &Cluster, rows: &[Row]) -> Vec<NodeId> {
-    let in_rows = rows.iter().rev().flat_map(|row| nodes_of(diagram, row));
-    distinct(in_rows.chain(cluster.ids()))
-}
-
-/// Returns the distance between lanes that leaves room for whole names and for tails. Few lanes spread over a third of the screen.
-fn wanted_pitch(cluster: &Cluster, columns: usize, count: usize) -> usize {
-    let widest = cluster.names().iter().map(|name| width(name)).max().unwrap_or(0);
-    (widest + 1).max(2 * TAIL).max(columns / 3 / count)
-}
-
-/// Returns the names of `count` lanes. If there is one more lane than there are nodes, the other nodes share it.
-fn lane_names(cluster: &Cluster, nodes: &[NodeId], count: usize, pitch: usize) -> Vec<String> {
-    // Names that are wider than their lanes take turns on two lines, so each has the room of two lanes.
-    let short = short_names(cluster.names(), 2 * pitch - 1, "…");
-
-    let mut names: Vec<String> = nodes.iter().map(|node| short[node.index()].clone()).collect();
-    names.resize(count, "rest".to_owned());
-    names
-}
-
-pub(super) fn nodes_of(diagram: &Diagram, row: &Row) -> Vec<NodeId> {
-    let messages = row.messages.iter().map(|index| &diagram.messages[*index]);
-    let steps = row.steps.iter().map(|index| diagram.steps[*index].node);
-    messages.flat_map(|message| [message.from, message.to]).chain(steps).collect()
 }
 
 struct Painter<'a> {
@@ -251,9 +161,12 @@ impl Painter<'_> {
         let mut lines: Vec<String> = Vec::new();
 
         for (index, name) in names.iter().enumerate() {
-            let column = self.margin + start + pitch * index - width(name).saturating_sub(1) / 2;
-            match lines.iter_mut().find(|line| width(line) < column) {
-                Some(line) => *line += &(" ".repeat(column - width(line)) + name),
+            let column = (self.margin + start + pitch * index).saturating_sub(width(name).saturating_sub(1) / 2);
+
+            // A wide name moves by one column if that saves a line.
+            let leeway = usize::from(width(name) > 2);
+            match lines.iter_mut().find(|line| width(line) < column + leeway) {
+                Some(line) => *line += &(" ".repeat(column.saturating_sub(width(line)).max(1)) + name),
                 None => lines.push(" ".repeat(column) + name),
             }
         }
@@ -285,7 +198,8 @@ impl Painter<'_> {
     }
 
     fn lanes_of(&self, row: &Row) -> Cells {
-        self.bare_lanes(if is_in_flight(self.diagram, row) { self.now } else { row.event })
+        let is_last = is_in_flight(self.diagram, row) && !self.diagram.pins.events.contains(&row.event);
+        self.bare_lanes(if is_last { self.now } else { row.event })
     }
 
     /// Draws the lanes of the rows from the index `first` on.
@@ -298,48 +212,35 @@ impl Painter<'_> {
     }
 
     fn cells(&self, row: &Row) -> Cells {
-        let is_flying = is_in_flight(self.diagram, row);
         let mut cells = self.lanes_of(row);
         if row.fold.is_some() {
-            let between = cells[self.lanes.start..self.lanes.width - 3].iter_mut();
-            between.filter(|(glyph, _)| *glyph == ' ').for_each(|(glyph, _)| *glyph = '~');
+            self.mark_as_skipped(&mut cells);
         }
 
-        let mut signs = vec![' '; cells.len()];
-        draw_strokes(&mut signs, &self.messages(row).map(|message| self.stroke(message)).collect::<Vec<_>>());
-        for (cell, sign) in cells.iter_mut().zip(signs) {
-            let glyph = match (sign, is_flying) {
-                ('-', _) => '─',
-                ('.', _) => '┄',
-                ('>', false) => '▶',
-                ('<', false) => '◀',
-                ('>', true) => '▷',
-                ('<', true) => '◁',
-                ('x', _) => '×',
-                ('o', _) => '○',
-                _ => continue,
-            };
-            *cell = (glyph, self.arrow_ink(row));
+        let strokes: Vec<Stroke> = self.messages(row).map(|message| self.stroke(message)).collect();
+        for (cell, sign) in cells.iter_mut().zip(arrows(self.lanes.width, &strokes)) {
+            *cell = sign.map_or(*cell, |sign| (sign, self.arrow_ink(row)));
         }
 
         for step in row.steps.iter().map(|index| &self.diagram.steps[*index]) {
             cells[self.lanes.column(step.node)] = match step_ink(step) {
                 Ink::Alarm => ('■', Ink::Blamed),
                 Ink::Fault => ('!', Ink::Fault),
-                _ if step.notes.is_empty() && !step.receives.is_empty() => continue,
+                _ if step.notes.is_empty() && !step.is_pinned && !step.receives.is_empty() => continue,
                 ink => ('●', ink),
             };
         }
         cells
     }
 
+    /// Fills the space between the lanes with the sign for steps that are not drawn.
+    fn mark_as_skipped(&self, cells: &mut Cells) {
+        let between = cells[self.lanes.start..self.lanes.width - 3].iter_mut();
+        between.filter(|(glyph, _)| *glyph == ' ').for_each(|(glyph, _)| *glyph = '~');
+    }
+
     fn stroke(&self, message: &Message) -> Stroke {
-        let end = match message.fate {
-            Fate::Arrived(_) => EventKind::Deliver,
-            Fate::Lost(_) => EventKind::Lost,
-            Fate::InFlight => EventKind::Send,
-        };
-        Stroke { from: self.lanes.column(message.from), to: self.lanes.column(message.to), end }
+        Stroke { from: self.lanes.column(message.from), to: self.lanes.column(message.to), fate: message.fate }
     }
 
     fn arrow_ink(&self, row: &Row) -> Ink {
@@ -400,25 +301,42 @@ impl Painter<'_> {
         let is_flying = is_in_flight(self.diagram, row);
         let mut parts = self.parts(&if is_flying { String::new() } else { trace.clock(row.event) }, cells);
 
+        parts.extend(self.label(row, first));
+        parts.extend(self.notes(row));
+
+        let in_flight = self.messages(row).filter(|_| is_flying).map(|message| message.send).collect();
+        Line { parts, in_flight, is_now: self.is_now(row) }
+    }
+
+    /// Returns the words for the messages of a row. `first` is the index of the first row on the screen.
+    fn label(&self, row: &Row, first: usize) -> Parts {
         if let Some(fold) = row.fold {
             let counts = self.diagram.count_words(&self.diagram.folds[fold].messages);
-            parts.push((format!("again: {counts}"), Ink::Faint));
-        }
-        if let Some(message) = self.messages(row).next().filter(|_| trace.is_timed()) {
-            parts.push((message.label.text(), Ink::Coloured(message.colour)));
-            parts.push((format!("{}  ", self.remark(row, first)), Ink::Faint));
+            return vec![(format!("again: {counts}"), Ink::Faint)];
         }
 
+        let Some(message) = self.messages(row).next().filter(|_| self.source.trace.is_timed()) else {
+            return Parts::new();
+        };
+        vec![
+            (message.label.text(), Ink::Coloured(message.colour)),
+            (format!("{}  ", self.remark(row, first)), Ink::Faint),
+        ]
+    }
+
+    /// Returns the words for the steps of a row.
+    fn notes(&self, row: &Row) -> Parts {
+        let trace = self.source.trace;
         let notes = self.diagram.notes_of(trace, row);
+
+        let mut parts = Parts::new();
         for (index, (text, steps)) in notes.iter().enumerate() {
-            let names: Vec<&str> = steps.iter().map(|step| trace.cluster().name(step.node)).collect();
+            let names: Vec<&str> = steps.iter().map(|step| lane_name(trace.cluster(), step.node)).collect();
             parts.extend((index > 0).then(|| ("; ".to_owned(), Ink::Faint)));
             parts.extend((notes.len() > 1).then(|| (names.join(" ") + ": ", Ink::Faint)));
             parts.push((text.clone(), step_ink(steps.iter().find(|step| step.is_blamed).unwrap_or(&steps[0]))));
         }
-
-        let in_flight = self.messages(row).filter(|_| is_flying).map(|message| message.send).collect();
-        Line { parts, in_flight, is_now: self.is_now(row) }
+        parts
     }
 
     fn is_now(&self, row: &Row) -> bool {
@@ -434,7 +352,7 @@ impl Painter<'_> {
             " (to itself)".to_owned()
         } else if row.sent_in.is_some_and(|sent_in| sent_in < first || !self.lanes.has_tails) {
             let sender = self.diagram.messages[row.messages[0]].from;
-            format!(" (earlier, from {})", self.source.trace.cluster().name(sender))
+            format!(" (earlier, from {})", lane_name(self.source.trace.cluster(), sender))
         } else {
             String::new()
         }

@@ -1,5 +1,6 @@
 //! The choices that are made once for a run, so that all its diagrams agree, and nothing jumps while a user steps.
 
+use super::event_names::EventNames;
 use super::labels::{Field, fields_of};
 use pessimist_node::{Datum, EventId, Key, NodeId, Op, SortedMap, SortedSet, Step, bare, value_in};
 use pessimist_scenario::{ChangeForm, Session};
@@ -35,6 +36,7 @@ impl Colour {
 pub struct Conventions {
     /// All nodes, in the order of their lanes.
     pub lanes: Vec<NodeId>,
+    pub names: EventNames,
     /// The colour of each value that a client has written.
     values: BTreeMap<Box<str>, Colour>,
     /// The colour of each of the trace's operations.
@@ -85,7 +87,14 @@ impl Conventions {
         }
 
         let keys = keys(trace);
-        Conventions { lanes: lanes(trace), values, operations, keys, fields: SortedMap::new() }
+        Conventions {
+            lanes: lanes(trace),
+            names: EventNames::from_trace(trace),
+            values,
+            operations,
+            keys,
+            fields: SortedMap::new(),
+        }
     }
 
     pub(super) fn field(&self, name: &str) -> Option<&FieldUse> {

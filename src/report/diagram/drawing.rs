@@ -1,16 +1,18 @@
 //! Draws a run or a reason for a command or a page. It selects the events, and says which it leaves out.
 
 mod moments;
+mod told;
 
+use super::cells::Medium;
 use super::contents::Contents;
 use super::conventions::Conventions;
-use super::event_names::EventNames;
 use super::failures::{Failure, failures};
 use super::figure::timeline::{self, Roles};
 use super::figure::{DiagramPart, Figure, Frame, Painting, states};
 use super::in_force::in_force_words;
 use super::mermaid;
 use super::model::{Diagram, Source};
+use super::telling::{REASON_LINES, Script};
 use crate::gauges::{Gauges, Samples};
 use crate::story::setting::from_start;
 use crate::story::story_input;
@@ -33,9 +35,8 @@ pub struct Drawing<'a> {
     pub(super) session: &'a mut dyn Session,
     scenario: Option<&'a Scenario>,
     history: History,
-    conventions: Conventions,
+    pub(super) conventions: Conventions,
     pub(super) contents: Contents,
-    names: EventNames,
     pub(super) failures: Vec<Failure>,
     pub(super) main: Vec<EventId>,
     /// The lines of the story.
@@ -61,7 +62,6 @@ impl<'a> Drawing<'a> {
             history: History::from_trace(session.trace()),
             conventions: Conventions::from_session(session),
             contents: Contents::default(),
-            names: EventNames::from_trace(session.trace()),
             failures: Vec::new(),
             main: Vec::new(),
             scenes: Vec::new(),
@@ -72,7 +72,7 @@ impl<'a> Drawing<'a> {
 
     /// Prepares the run of a scenario, with its failures and its lesson.
     pub fn new(scenario: &'a Scenario, opened: &'a mut RecordedRun, rulings: &[(Ruling, Verdict)]) -> Self {
-        let failures = failures(scenario, opened, rulings);
+        let failures = failures(scenario, &opened.judge, opened.session.as_mut(), rulings);
         let input = story_input(scenario, opened, rulings, &[], false);
         let scenes = Story::new(&RunIndex::from_trace(opened.session.trace()), &input).scenes();
         let lesson = lesson(scenario, opened, rulings).unwrap_or_default();
@@ -93,9 +93,9 @@ impl<'a> Drawing<'a> {
     fn shade_history(&mut self, scenario: &Scenario) {
         for shown in shown(scenario) {
             if let Shown::History(name) = shown
-                && !self.names.shade(name)
+                && !self.conventions.names.shade(name)
             {
-                self.frame.omission += &format!("show: the table STAMPS has no event {name}. ");
+                self.frame.omission += &format!("show: no event has the name {name}. ");
             }
         }
     }
@@ -241,20 +241,30 @@ impl<'a> Drawing<'a> {
             return painting.figure(&frame);
         }
 
-        let (diagram, frame) = self.reason_with(chart, charted_events(chart), chart.hidden);
+        let (diagram, frame) = self.main_part_of_reason(chart);
         self.paint(diagram, &frame)
     }
 
     pub fn reason_as_mermaid(&mut self, chart: &Chart) -> String {
         self.focus_on(chart.request.event);
-        let (diagram, frame) = self.reason_with(chart, charted_events(chart), chart.hidden);
+        let (diagram, frame) = self.main_part_of_reason(chart);
         mermaid::write(&diagram, self.source(), &frame)
     }
 
+    /// Returns the diagram of the steps that `why` prints, and its frame.
+    fn main_part_of_reason(&mut self, chart: &Chart) -> (Diagram, Frame) {
+        let told = self.tell(&Script::of_reason(chart, REASON_LINES, Medium::default()));
+        let trace = self.session.trace();
+        let hidden = told.count_hidden(trace, &chart.needed);
+        let mut events = chart.main_events();
+        events.retain(|event| told.rows.iter().any(|row| row.events.contains(event)));
+        self.reason_with(chart, events, hidden)
+    }
+
     /// Completes some events of a reason: adds the blamed events, the facts of their steps and the ends of their messages. Returns them
-    /// with the last event that may be drawn. The rows of the chart become the main events.
+    /// with the last event that may be drawn. The most relevant events of the chart become the main ones.
     pub(super) fn read_reason(&mut self, chart: &Chart, mut events: Vec<EventId>) -> (Vec<EventId>, EventId) {
-        self.main = chart.rows.iter().map(|row| row.event).collect();
+        self.main = chart.main_events();
         events.extend(self.failures.first().into_iter().flat_map(|failure| failure.blamed.keys()));
         let last = events.iter().copied().fold(chart.request.event, EventId::max);
         (with_facts_and_ends(self.session.trace(), events, last), last)
@@ -293,7 +303,7 @@ impl<'a> Drawing<'a> {
 
     pub(super) fn diagram(&mut self, events: Vec<EventId>) -> Diagram {
         let mut diagram = self.plain_diagram(events);
-        self.names.apply(&mut diagram, self.session.trace());
+        self.conventions.names.apply(&mut diagram, self.session.trace());
         diagram
     }
 
@@ -434,10 +444,6 @@ pub(super) fn with_facts_and_ends(trace: &Trace, mut events: Vec<EventId>, last:
     }
     events.retain(|event| *event <= last);
     events
-}
-
-pub(super) fn charted_events(chart: &Chart) -> Vec<EventId> {
-    chart.rows.iter().flat_map(|row| row.events.clone()).collect()
 }
 
 /// Counts the messages and the faults among some events, or else the events. Returns `None` if there are no events.

@@ -1,12 +1,12 @@
 //! The names that textbooks give to stamped events, such as `A.2`, and the causal history of one of them.
 
-use super::figure::lane_name;
 use super::model::Diagram;
-use crate::story::stamps::named_events;
+use super::notes::{Note, Weight, note};
+use crate::story::stamps::{named_events, stamp_words};
 use pessimist_node::{EventId, SortedMap};
 use pessimist_trace::{Trace, plain};
 
-/// The names of a run's stamped events. They are those of the story's table.
+/// The names of a run's stamped events. They are those of the table STAMPS.
 pub struct EventNames {
     names: SortedMap<EventId, String>,
     /// The event whose causal history is shaded.
@@ -28,19 +28,42 @@ impl EventNames {
         EventNames { names, tip: None }
     }
 
+    pub fn get(&self, event: EventId) -> Option<&str> {
+        self.names.get(&event).map(String::as_str)
+    }
+
     /// Chooses the event whose causal history is shaded. Returns whether an event has this name.
     pub fn shade(&mut self, name: &str) -> bool {
-        self.tip = self.names.iter().find(|(_, own)| *own == name).map(|(event, _)| *event);
+        self.tip = self.names.iter().find(|(_, own)| own.eq_ignore_ascii_case(name)).map(|(event, _)| *event);
         self.tip.is_some()
+    }
+
+    /// Writes the name of each stamped event into the note of its stamp, with what the event does: `A.2 [2 0 0] sends to B`.
+    pub fn describe(&self, diagram: &mut Diagram, trace: &Trace) {
+        for step in &mut diagram.steps {
+            let named = step.events.iter().filter_map(|event| Some((*event, self.names.get(event)?)));
+            let words: Vec<String> =
+                named.map(|(event, name)| plain(&format!("{name} {}", stamp_words(trace, event)))).collect();
+            if !words.is_empty() {
+                let stamps: Vec<Note> = step
+                    .events
+                    .iter()
+                    .filter(|it| self.names.contains_key(it))
+                    .filter_map(|it| note(trace, *it))
+                    .collect();
+                let is_stamp = |note: &Note| stamps.iter().any(|stamp| stamp.text == note.text);
+                let weight = step.notes.iter().map(|note| note.weight).fold(Weight::Main, Weight::max);
+                step.notes.retain(|note| !is_stamp(note) && note.weight > Weight::Main);
+                step.notes.splice(..0, [Note { text: words.join("; "), weight }]);
+                step.name = Some(words.join("; "));
+            }
+        }
     }
 
     /// Gives a diagram's steps their names, and marks the chosen history.
     pub fn apply(&self, diagram: &mut Diagram, trace: &Trace) {
         for step in &mut diagram.steps {
-            // A name begins with that of its node, which is spelled as on the lane.
-            let (own, on_lane) = (trace.cluster().name(step.node), lane_name(trace.cluster(), step.node));
-            let names = step.events.iter().filter_map(|event| self.names.get(event));
-            let names: Vec<String> = names.map(|name| name.replacen(own, on_lane, 1)).collect();
+            let names: Vec<String> = step.events.iter().filter_map(|event| self.names.get(event)).cloned().collect();
             step.name = match &names[..] {
                 [] => None,
                 [only] => Some(only.clone()),

@@ -1,6 +1,6 @@
 //! The rows of a diagram around one event, as plain text for a failed test.
 
-use super::cells::{Line, is_in_flight, nodes_of, paint_rows};
+use super::cells::{Entry, Medium, Page, is_in_flight, nodes_of};
 use super::drawing::Drawing;
 use super::failures::Failure;
 use super::model::Diagram;
@@ -9,14 +9,10 @@ use super::rows::Row;
 use pessimist_explain::goes_on;
 use pessimist_node::EventId;
 use pessimist_scenario::Session;
-use pessimist_trace::{COLUMNS, EventKind, Trace, cut, width, wrap};
 use std::ops::Range;
 
 /// Maximum number of events that are read on each side. Our choice: with folds, more seldom fit on a screen.
 const REACH: u32 = 400;
-
-/// The width for which lanes are laid out. Our choice: most of a line remains for the words.
-const COLUMNS_OF_LANES: usize = 60;
 
 /// The event that an excerpt is about.
 #[derive(Clone, Copy, Debug)]
@@ -70,10 +66,10 @@ pub fn excerpt(
     // If the run goes on, these messages are in flight only because the diagram ends.
     let mut rows = diagram.rows();
     let is_flying = |row: &Row| is_in_flight(&diagram, row);
-    rows.retain(|row| last == until || !is_flying(row));
+    retain_rows(&mut rows, |row| last == until || !is_flying(row));
     if let (Focus::AtNode(_), Some(node)) = (focus, source.trace.node(event)) {
         let is_fault = |row: &Row| source.trace.fault(row.event).is_some();
-        rows.retain(|row| row.fold.is_some() || is_fault(row) || nodes_of(&diagram, row).contains(&node));
+        retain_rows(&mut rows, |row| row.fold.is_some() || is_fault(row) || nodes_of(&diagram, row).contains(&node));
     }
 
     let marked = rows.iter().position(|row| row.steps.iter().any(|index| diagram.steps[*index].is_blamed));
@@ -82,16 +78,21 @@ pub fn excerpt(
     // Long words take a second line, so the number of rows that fit is found by trying.
     (1..=height.min(rows.len())).rev().find_map(|count| {
         let window = focus.window(own, count, rows.len());
-        let (names, painted) =
-            paint_rows(&diagram, source, &rows[..window.end], window.start, last, COLUMNS_OF_LANES);
-        let margin = " ".repeat(time_of(source.trace, last).len());
+        let entries: Vec<Entry> = window.clone().map(|index| Entry::Row(index, Vec::new())).collect();
+        let rows = &rows[..window.end];
+        let page = Page {
+            diagram: &diagram,
+            source,
+            rows,
+            entries: &entries,
+            now: last,
+            has_numbers: false,
+            medium: Medium::default(),
+        };
 
-        let mut lines: Vec<String> = names.iter().map(|line| margin.clone() + &text_of(line)).collect();
-        for (row, (lanes, words)) in rows[window.clone()].iter().zip(painted) {
-            let time = if is_flying(row) { String::new() } else { time_of(source.trace, row.event) };
-            let lanes: String = lanes.chars().map(ascii).collect();
-            lines.extend(with_words(&format!("{time:>0$}{lanes}", margin.len()), &words));
-        }
+        let painted = page.paint(count);
+        let lines: Vec<String> =
+            painted.head.iter().chain(painted.entries.iter().flatten()).map(|line| line.text(false)).collect();
         (lines.len() <= height || count == 1).then(|| (rows[window.start].event, lines))
     })
 }
@@ -100,51 +101,17 @@ pub fn excerpt(
 fn show_more_notes(diagram: &mut Diagram) {
     for step in &mut diagram.steps {
         let highest = step.notes.iter().map(|note| note.weight).max().unwrap_or(Weight::Timer);
-        for note in &mut step.notes {
-            let is_timer = step.kind == EventKind::TimerFired && note.weight == Weight::Timer;
-            if is_timer || step.is_blamed && note.weight >= Weight::Routine {
-                note.weight = highest;
-            }
-        }
+        let facts = step.notes.iter_mut().filter(|note| step.is_blamed && note.weight >= Weight::Routine);
+        facts.for_each(|note| note.weight = highest);
+        step.name_its_timer();
     }
 }
 
-fn time_of(trace: &Trace, event: EventId) -> String {
-    format!("  {} ", trace.clock(event).trim())
-}
-
-fn text_of(line: &Line) -> String {
-    line.parts.iter().map(|(text, _)| text.replace('…', "~")).collect()
-}
-
-/// Writes words beside the lanes, in at most two lines.
-fn with_words(lanes: &str, words: &str) -> Vec<String> {
-    let room = COLUMNS.saturating_sub(width(lanes));
-    let words = words.trim_end().replacen("  ", ": ", 1).replace('…', "..");
-    let parts = wrap(&words, room, room);
-
-    let mut lines = vec![format!("{lanes}{}", parts.first().map_or("", String::as_str)).trim_end().to_owned()];
-    if parts.len() > 1 {
-        lines.push(" ".repeat(width(lanes)) + &cut(&parts[1..].join(" "), room, ".."));
-    }
-    lines
-}
-
-/// Returns the sign that a message chart has for the same thing.
-fn ascii(glyph: char) -> char {
-    match glyph {
-        '│' | '┃' => '|',
-        '┊' | '║' => ':',
-        '─' => '-',
-        '┄' => '.',
-        '▶' | '▷' => '>',
-        '◀' | '◁' => '<',
-        '○' => 'o',
-        '×' => 'x',
-        '●' => '*',
-        '■' => '#',
-        '░' => '/',
-        _ if glyph.is_ascii() => glyph,
-        _ => '+',
+/// Removes rows. A late message loses its tail if the row of its sending goes.
+fn retain_rows(rows: &mut Vec<Row>, is_kept: impl Fn(&Row) -> bool) {
+    let kept: Vec<usize> = (0..rows.len()).filter(|index| is_kept(&rows[*index])).collect();
+    rows.retain(is_kept);
+    for row in rows {
+        row.sent_in = row.sent_in.and_then(|origin| kept.binary_search(&origin).ok());
     }
 }

@@ -2,10 +2,10 @@
 
 use super::notes::change_words;
 use crate::story::verdicts::{affirmed, condition_words, is_allowed, shown_violations};
-use pessimist_check::{Claim, Ruling, Verdict, Violation, is_momentary};
+use pessimist_check::{Claim, Judge, Ruling, Verdict, Violation, is_momentary};
 use pessimist_explain::names_field;
 use pessimist_node::{EventId, NodeId, SharedSort, SortedMap};
-use pessimist_scenario::{ChangeForm, RecordedRun, Scenario, Session, is_changed, is_only_plot, is_plot};
+use pessimist_scenario::{ChangeForm, Scenario, Session, is_changed, is_only_plot, is_plot};
 use pessimist_trace::Trace;
 
 /// Number of events before a false condition among which the changes of its fields are sought. Our choice.
@@ -61,10 +61,16 @@ impl Failure {
 }
 
 /// Returns the failures of a run, also those that its scenario expects. The scenario's main one comes first.
-pub fn failures(scenario: &Scenario, opened: &mut RecordedRun, rulings: &[(Ruling, Verdict)]) -> Vec<Failure> {
-    let mut violations = shown_violations(scenario, &opened.judge);
+pub fn failures(
+    scenario: &Scenario,
+    judge: &Judge,
+    session: &mut dyn Session,
+    rulings: &[(Ruling, Verdict)],
+) -> Vec<Failure> {
+    let mut violations = shown_violations(scenario, judge);
     violations.shared_sort_by_key(|violation| is_allowed(scenario, violation));
-    let mut all: Vec<Failure> = violations.iter().map(|violation| violated(scenario, opened, violation)).collect();
+    let mut all: Vec<Failure> =
+        violations.iter().map(|violation| violated(scenario, judge, session.trace(), violation)).collect();
 
     for (ruling, verdict) in rulings {
         let is_negated = affirmed(&verdict.claim) != &verdict.claim;
@@ -73,7 +79,7 @@ pub fn failures(scenario: &Scenario, opened: &mut RecordedRun, rulings: &[(Rulin
             (Claim::Holds(_) | Claim::Violated(_), _) => {}
             _ if !verdict.holds && is_only_plot(scenario, &verdict.claim) => {}
             (Claim::Always(condition), Some(at)) if is_false => {
-                all.push(false_condition(opened.session.as_mut(), &condition.that, verdict, at));
+                all.push(false_condition(session, &condition.that, verdict, at));
             }
             // The plot and the expected failures describe the run without changes by hand.
             _ if is_changed(scenario) && (verdict.holds || is_plot(scenario, &verdict.claim)) => {}
@@ -82,7 +88,7 @@ pub fn failures(scenario: &Scenario, opened: &mut RecordedRun, rulings: &[(Rulin
         }
     }
 
-    if let Some(panic) = opened.session.panic() {
+    if let Some(panic) = session.panic() {
         let mut failure = Failure::new("THE CODE FAILS", "The protocol's code fails".to_owned(), Some(panic.event));
         failure.blamed.insert(panic.event, Some("code fails".to_owned()));
         all.push(failure);
@@ -90,17 +96,17 @@ pub fn failures(scenario: &Scenario, opened: &mut RecordedRun, rulings: &[(Rulin
     all
 }
 
-fn violated(scenario: &Scenario, opened: &RecordedRun, violation: &Violation) -> Failure {
+fn violated(scenario: &Scenario, judge: &Judge, trace: &Trace, violation: &Violation) -> Failure {
     let (kind, text) = match is_allowed(scenario, violation) {
         true => (Failure::TWO_LEADERS, format!("{}: {}", violation.name(), violation.headline)),
         false => (Failure::VIOLATION, format!("{} is broken: {}", violation.name(), violation.headline)),
     };
 
     let events = violation.culprits.iter().copied().chain([violation.event]);
-    let recorded = events.filter(|event| opened.session.trace().get(*event).is_some());
+    let recorded = events.filter(|event| trace.get(*event).is_some());
     Failure {
         event: Some(violation.event),
-        is_momentary: is_momentary(&opened.judge, violation),
+        is_momentary: is_momentary(judge, violation),
         kind,
         text,
         blamed: recorded.map(|event| (event, None)).collect(),

@@ -14,6 +14,7 @@
 //! | `model`, `folding` | steps and messages, without positions |
 //! | `rows` | the model as a list, for `cells`, `mermaid` and screen readers |
 //! | `argument` | the reason for a failure, or a window, in as many rows as a screen has |
+//! | `telling/` | a story or a reason, in as many lines as a command has |
 //! | `excerpt` | the rows around one event as plain text, for a failed test |
 //! | `figure/` | the model as SVG, and the slides for a relation, a curve, chains and moments |
 //! | `figure/timeline/` | a window of a run, or the counterexample of a history, with time to scale |
@@ -37,11 +38,12 @@ mod network;
 mod notes;
 mod quotes;
 mod rows;
-
+mod telling;
 mod traces;
 mod words;
 
 pub use argument::Argument;
+pub use cells::Medium;
 pub use contents::Contents;
 pub use conventions::{Colour, Conventions};
 pub use drawing::{Drawing, window};
@@ -53,5 +55,7 @@ pub use figure::{DiagramPart, Figure};
 pub use mermaid::MERMAID_LIMIT;
 pub use model::{Diagram, Fate, Source};
 pub use network::{is_partition, partition, sides};
-pub use traces::{html, mermaid, mermaid_overflow, svg};
+pub(crate) use telling::{MOST_WHOLE, tables};
+pub use telling::{REASON_LINES, Room, Script, Told, ToldRow};
+pub use traces::{html, mermaid, mermaid_overflow, svg, tell_chain};
 pub use words::drawn_words;

@@ -9,7 +9,7 @@ use super::labels::Label;
 use super::network::link_notes;
 use super::notes::{Note, Weight, note, step_notes};
 use pessimist_explain::{History, is_repair};
-use pessimist_node::{EventId, Fault, NodeId, SortedMap};
+use pessimist_node::{EventId, Fault, NodeId, SortedMap, SortedSet};
 use pessimist_trace::{EventKind, FaultRecord, Trace, idle_fault};
 
 /// The run from which a diagram is made.
@@ -31,6 +31,23 @@ pub struct Diagram {
     pub messages: Vec<Message>,
     pub folds: Vec<Fold>,
     pub(super) shaded: Option<CausalHistory>,
+    pub(super) pins: Pins,
+}
+
+/// The places at which rows must keep the order of the run, because sentences stand there.
+#[derive(Clone, Default)]
+pub struct Pins {
+    /// The first events of steps, and the sendings of messages that are lost or in flight. Each has a row at its own time.
+    pub events: SortedSet<EventId>,
+    /// The events after which a text stands between two rows, in order.
+    pub borders: Vec<EventId>,
+}
+
+impl Pins {
+    /// Returns whether a text stands between two events.
+    pub(super) fn separate(&self, earlier: EventId, later: EventId) -> bool {
+        self.borders.iter().any(|border| (earlier..later).contains(border))
+    }
 }
 
 /// One handler of one node with its write to the disk, or a fault at a node.
@@ -39,6 +56,8 @@ pub struct Step {
     /// Its first event, and all that are selected.
     pub event: EventId,
     pub events: Vec<EventId>,
+    /// The event at which its row stands: its first, or its sync if that is pinned.
+    pub place: EventId,
     pub node: NodeId,
     pub kind: EventKind,
     /// The name of its stamped event in a figure, such as `A.2`.
@@ -52,6 +71,7 @@ pub struct Step {
     pub is_harmful: bool,
     pub is_blamed: bool,
     pub is_folded: bool,
+    pub is_pinned: bool,
 }
 
 /// One copy of a message.
@@ -93,9 +113,20 @@ impl Step {
         words
     }
 
+    /// Makes the name of its timer as important as its other notes, so that a row shows both.
+    pub(super) fn name_its_timer(&mut self) {
+        let highest = self.notes.iter().map(|note| note.weight).fold(Weight::Timer, Weight::max);
+        let names =
+            self.notes.iter_mut().filter(|note| self.kind == EventKind::TimerFired && note.weight == Weight::Timer);
+        names.for_each(|note| note.weight = highest);
+    }
+
     /// Returns whether it sends something, or has a note of at least this weight.
     pub fn acts(&self, least: Weight) -> bool {
-        self.is_blamed || !self.sends.is_empty() || self.notes.iter().any(|note| note.weight >= least)
+        self.is_blamed
+            || self.is_pinned
+            || !self.sends.is_empty()
+            || self.notes.iter().any(|note| note.weight >= least)
     }
 
     /// Returns whether it comes from outside of the protocol, so that its order with all other steps matters.
@@ -107,8 +138,12 @@ impl Step {
 impl Diagram {
     /// Makes the diagram of these events, which are in order. A message without a selected end is in flight.
     pub fn new(source: Source<'_>, events: &[EventId]) -> Self {
-        let mut builder =
-            Builder { source, diagram: Diagram::default(), steps: SortedMap::new(), messages: SortedMap::new() };
+        Diagram::with_pins(source, events, Pins::default())
+    }
+
+    pub(super) fn with_pins(source: Source<'_>, events: &[EventId], pins: Pins) -> Self {
+        let diagram = Diagram { pins, ..Diagram::default() };
+        let mut builder = Builder { source, diagram, steps: SortedMap::new(), messages: SortedMap::new() };
         events.iter().for_each(|event| builder.add(*event));
         builder.diagram
     }
@@ -198,18 +233,28 @@ impl Builder<'_> {
         }
 
         let step = self.step_that_syncs(handler, node).unwrap_or_else(|| self.begin_step(handler, node));
+        if self.diagram.pins.events.contains(&handler) {
+            let step = &mut self.diagram.steps[step];
+            (step.place, step.is_pinned) = (handler, true);
+        }
         self.steps.insert(handler, step);
         step
     }
 
-    /// Returns the step that has asked for this sync, unless its node has had another one since, or something external has happened.
+    /// Returns the step that has asked for this sync, unless its node has had another one since, or something external has happened. A
+    /// pinned sync takes the step along to its own time, so no message of the step may be under way.
     fn step_that_syncs(&self, handler: EventId, node: NodeId) -> Option<usize> {
         let record = self.source.trace.record(handler);
         let cause = record.cause().filter(|_| record.kind() == EventKind::SyncDone)?;
         let step = *self.steps.get(&cause)?;
 
-        let mut later = self.diagram.steps[step + 1..].iter();
-        later.all(|other| other.node != node && !other.is_external()).then_some(step)
+        let pins = &self.diagram.pins;
+        let asking = &self.diagram.steps[step];
+        let may_move = |other: &Step| asking.sends.is_empty() && !(asking.is_pinned && other.is_pinned);
+        let may_pass = |other: &Step| {
+            other.node != node && !other.is_external() && (!pins.events.contains(&handler) || may_move(other))
+        };
+        (self.diagram.steps[step + 1..].iter().all(may_pass) && !pins.separate(cause, handler)).then_some(step)
     }
 
     fn begin_step(&mut self, event: EventId, node: NodeId) -> usize {
@@ -224,6 +269,7 @@ impl Builder<'_> {
         self.diagram.steps.push(Step {
             event,
             events: Vec::new(),
+            place: event,
             node,
             kind,
             name: None,
@@ -234,6 +280,7 @@ impl Builder<'_> {
             is_harmful: trace.fault(event).is_some_and(|record| !is_repair(record)),
             is_blamed: false,
             is_folded: false,
+            is_pinned: self.diagram.pins.events.contains(&event),
         });
         self.diagram.steps.len() - 1
     }

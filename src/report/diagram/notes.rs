@@ -7,7 +7,9 @@ use pessimist_node::{
     Datum, EventId, Fact, Fault, Op, OperationId, Outcome, RuleUse, SharedSort, SimTime, bare, clock_words,
     leader_words, side_by_side, with_ballot_rank,
 };
-use pessimist_trace::{Change, EventKind, Trace, event_words, operation_words, plain, result_words, tidy, width};
+use pessimist_trace::{
+    Change, EventKind, Trace, event_words, lane_name, operation_words, plain, result_words, tidy, width,
+};
 
 /// Maximum width of a short note. Our choice: a longer change would be a dump.
 const WIDEST: usize = 34;
@@ -156,8 +158,8 @@ fn fact_words(trace: &Trace, id: EventId, fact: &Fact) -> Option<String> {
         Fact::BecameCandidate { term } => format!("candidate in {}", leader_words(cluster).numbered(*term)),
         Fact::BecameFollower { term } => format!("follower in {}", leader_words(cluster).numbered(*term)),
         Fact::AskedForPreVotes { .. } => "asks for pre-votes".to_owned(),
-        Fact::Voted { candidate, .. } => format!("votes for {}", cluster.name(*candidate)),
-        Fact::VoteRefused { candidate, .. } => format!("refuses {}", cluster.name(*candidate)),
+        Fact::Voted { candidate, .. } => format!("votes for {}", lane_name(cluster, *candidate)),
+        Fact::VoteRefused { candidate, .. } => format!("refuses {}", lane_name(cluster, *candidate)),
 
         Fact::Appended { index, operation, .. } => format!("logs {}", operation_or(operation, entry(*index))),
         Fact::Applied { index, operation, .. } => format!("applies {}", operation_or(operation, entry(*index))),
@@ -182,7 +184,7 @@ fn fact_words(trace: &Trace, id: EventId, fact: &Fact) -> Option<String> {
         Fact::Stamped { stamp, .. } => format!("stamp {stamp}"),
         Fact::ClockEstimated { time, .. } => format!("estimates {}", clock_words(*time)),
         Fact::Recorded { amount } => format!("RECORDS {amount}"),
-        Fact::ChannelRecorded { from, amount } => format!("records {amount} from {}", cluster.name(*from)),
+        Fact::ChannelRecorded { from, amount } => format!("records {amount} from {}", lane_name(cluster, *from)),
         Fact::Inserted { text, .. } => format!("inserts {text}"),
         Fact::Erased { letters } => format!("erases {}", pessimist_trace::count_of(letters.len(), "letter")),
         Fact::Note(text) => with_ballot_rank(cluster, trace.node(id)?, text).unwrap_or_else(|| text.to_string()),

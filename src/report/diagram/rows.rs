@@ -1,13 +1,14 @@
 //! A diagram as a list of rows, for terminals, Mermaid and screen readers.
 //!
 //! An arrow stands where its message ends. The copies of a broadcast share a row, and so do the replies of a quorum. For that an arrival
-//! moves up, but never past its sending, a fault, a request, or a step of its node whose order matters.
+//! moves up, but never past its sending, a fault, a request, or a step of its node whose order matters. A pinned event
+//! stays where it is.
 
 use super::model::{Diagram, Fate, Message, Step};
 use super::notes::Weight;
 use pessimist_explain::{distinct, listed};
 use pessimist_node::{EventId, NodeId, SharedSort};
-use pessimist_trace::{EventKind, Trace, fault_clause, plain};
+use pessimist_trace::{EventKind, Trace, fault_clause, lane_name, plain};
 
 /// Maximum number of rows that an arrival moves up. Our choice.
 const FURTHEST_MOVE: usize = 24;
@@ -48,12 +49,15 @@ impl Diagram {
         let mut flying = Vec::new();
 
         for (index, step) in self.drawn_steps(Weight::Change).filter(|(_, step)| step.receives.is_empty()) {
-            entries.push((step.event, Entry::Step(index)));
+            entries.push((step.place, Entry::Step(index)));
         }
         for (index, message) in self.drawn_messages() {
             match message.fate {
-                Fate::Arrived(step) => entries.push((self.steps[step].event, Entry::Message(index))),
+                Fate::Arrived(step) => entries.push((self.steps[step].place, Entry::Message(index))),
                 Fate::Lost(event) => entries.push((event, Entry::Message(index))),
+                Fate::InFlight if self.pins.events.contains(&message.send) => {
+                    entries.push((message.send, Entry::Message(index)))
+                }
                 Fate::InFlight => flying.push((message.send, Entry::Message(index))),
             }
         }
@@ -99,7 +103,19 @@ impl Diagram {
             return format!("Repeated messages: {}.", self.count_words(&self.folds[fold].messages));
         }
 
-        let name = |node: NodeId| trace.cluster().name(node);
+        let name = |node: NodeId| lane_name(trace.cluster(), node);
+        let mut sentences = Vec::from_iter((!row.messages.is_empty()).then(|| self.spoken_arrows(trace, row)));
+        for (text, steps) in self.notes_of(trace, row) {
+            let nodes = listed(&distinct(steps.iter().map(|step| name(step.node))));
+            let blame = if steps.iter().any(|step| step.is_blamed) { " This decides the failure." } else { "" };
+            sentences.push(format!("{nodes}: {text}.{blame}"));
+        }
+        sentences.join(" ")
+    }
+
+    /// Describes the messages of a row for a screen reader.
+    pub(super) fn spoken_arrows(&self, trace: &Trace, row: &Row) -> String {
+        let name = |node: NodeId| lane_name(trace.cluster(), node);
         let mut sentences = Vec::new();
         for fate in ["arrives", "is lost", "is in flight"] {
             let all = row.messages.iter().map(|index| &self.messages[*index]);
@@ -109,12 +125,6 @@ impl Diagram {
             let senders = listed(&distinct(messages.iter().map(|message| name(message.from))));
             let receivers = listed(&distinct(messages.iter().map(|message| name(message.to))));
             sentences.push(format!("{} from {senders} to {receivers} {fate}.", first.label.text()));
-        }
-
-        for (text, steps) in self.notes_of(trace, row) {
-            let nodes = listed(&distinct(steps.iter().map(|step| name(step.node))));
-            let blame = if steps.iter().any(|step| step.is_blamed) { " This decides the failure." } else { "" };
-            sentences.push(format!("{nodes}: {text}.{blame}"));
         }
         sentences.join(" ")
     }
@@ -150,7 +160,7 @@ impl List<'_> {
     fn add_step(&mut self, event: EventId, index: usize) {
         let step = &self.diagram.steps[index];
         let is_alike = |other: &Step| {
-            let both_boot = step.kind == EventKind::Boot && other.kind == EventKind::Boot;
+            let both_boot = [step, other].iter().all(|it| it.kind == EventKind::Boot && !it.is_pinned);
             other.event == event || both_boot && other.notes == step.notes
         };
         if !self.rows.last().is_some_and(|row| self.steps_of(row).any(is_alike)) {
@@ -168,12 +178,15 @@ impl List<'_> {
 
     fn add_message(&mut self, event: EventId, index: usize) {
         let message = &self.diagram.messages[index];
-        let row = self.row_to_share(message).unwrap_or_else(|| {
+        let row = self.row_to_share(event, message).unwrap_or_else(|| {
             let sent_in = self.is_late(message, self.rows.len()).then_some(self.row_of[message.source]);
             self.rows.push(Row { sent_in, ..Row::new(event) });
             self.rows.len() - 1
         });
 
+        if self.is_pinned(message) {
+            self.rows[row].event = event;
+        }
         self.rows[row].messages.push(index);
         if let Fate::Arrived(step) = message.fate {
             self.put_step(step, row);
@@ -186,12 +199,31 @@ impl List<'_> {
         between.any(|step| step.node == message.from && step.acts(Weight::Routine))
     }
 
-    fn row_to_share(&self, message: &Message) -> Option<usize> {
+    /// Returns whether the end of a message must stand at its own time.
+    fn is_pinned(&self, message: &Message) -> bool {
+        match message.fate {
+            Fate::Arrived(step) => self.diagram.steps[step].is_pinned,
+            Fate::Lost(event) => self.diagram.pins.events.contains(&event),
+            Fate::InFlight => self.diagram.pins.events.contains(&message.send),
+        }
+    }
+
+    /// Returns the row that the end of a message joins. `event` is that end.
+    fn row_to_share(&self, event: EventId, message: &Message) -> Option<usize> {
+        let is_pinned = self.is_pinned(message);
         for index in (self.row_of[message.source] + 1..self.rows.len()).rev().take(FURTHEST_MOVE) {
-            if self.fits(message, index) {
+            let row = &self.rows[index];
+            let has_pin = || row.messages.iter().any(|other| self.is_pinned(&self.diagram.messages[*other]));
+            let is_loss = matches!(message.fate, Fate::Lost(_)) && row.steps.is_empty();
+            if self.diagram.pins.separate(row.event, event) || is_pinned && has_pin() && !is_loss {
+                break;
+            }
+            // The sentence of a loss would hide the effect of an arrival.
+            let has_effect = matches!(message.fate, Fate::Arrived(step) if self.diagram.steps[step].notes.iter().any(|note| note.weight >= Weight::Fact));
+            if self.fits(message, index) && !(has_effect && row.steps.is_empty() && has_pin()) {
                 return Some(index);
             }
-            if self.blocks(message, &self.rows[index]) {
+            if is_pinned || self.blocks(message, row) {
                 break;
             }
         }

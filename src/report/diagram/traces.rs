@@ -1,15 +1,17 @@
 //! Diagrams of a trace alone, for the logs of other systems and for programs. A trace has no contents of messages, and no verdicts.
 
+use super::cells::Medium;
 use super::contents::Contents;
 use super::conventions::Conventions;
 use super::figure::{DiagramPart, Frame, Painting};
 use super::in_force::in_force_words;
 use super::mermaid::{first_surplus, write};
 use super::model::{Diagram, Source};
+use super::telling::{Script, Told, tell_reason};
 use crate::page_head;
-use pessimist_explain::History;
+use pessimist_explain::{Chart, History};
 use pessimist_node::{EventId, SimTime};
-use pessimist_trace::Exported;
+use pessimist_trace::{Exported, Trace};
 use std::io::{self, Write};
 
 /// Writes the diagram. Hovering over a step or a line describes it, if the viewer shows titles.
@@ -65,14 +67,23 @@ fn frame(run: &Exported<'_>) -> Frame {
     Frame { title: run.title.clone(), in_force, caption: run.caption.join("; "), ..Frame::default() }
 }
 
+/// Draws a chain of events, however long it is.
+pub fn tell_chain(trace: &Trace, chart: &Chart, medium: Medium) -> Told {
+    let script = Script::of_reason(chart, usize::MAX, medium);
+    with_source(trace, |source| tell_reason(source, chart, &script))
+}
+
 fn with_diagram<T>(run: &Exported<'_>, events: Vec<EventId>, paint: impl FnOnce(&Diagram, Source<'_>) -> T) -> T {
-    let source = Source {
-        trace: run.trace,
-        history: &History::from_trace(run.trace),
-        conventions: &Conventions::from_trace(run.trace),
+    with_source(run.trace, |source| paint(&Diagram::new(source, &Diagram::with_sends(run.trace, events)), source))
+}
+
+fn with_source<T>(trace: &Trace, paint: impl FnOnce(Source<'_>) -> T) -> T {
+    paint(Source {
+        trace,
+        history: &History::from_trace(trace),
+        conventions: &Conventions::from_trace(trace),
         contents: &Contents::default(),
         failures: &[],
         main: &[],
-    };
-    paint(&Diagram::new(source, &Diagram::with_sends(run.trace, events)), source)
+    })
 }

@@ -1,10 +1,11 @@
 //! The message chart of a reason, in the form that the page draws, and the choice of the scenes that get one.
 
 use super::micros;
-use pessimist_explain::{Arrow, Chart, ChartRequest, ChartRow, Scene, Sign};
-use pessimist_node::{EventId, SharedSort};
+use crate::diagram::{Drawing, Fate, Medium, REASON_LINES, ToldRow};
+use pessimist_explain::{Chart, ChartRequest, Scene, Sign, sorted_distinct};
+use pessimist_node::{EventId, NodeId, SharedSort};
 use pessimist_scenario::{Session, Work};
-use pessimist_trace::{EventKind, Trace};
+use pessimist_trace::{Trace, lane_name};
 use serde::Serialize;
 use std::sync::Arc;
 
@@ -38,6 +39,8 @@ pub(super) fn charts(
     let (trace, work) = (session.trace(), Arc::new(Work::default()));
     let Some(mut session) = session.fork(&work) else { return charts };
 
+    let mut drawing = Drawing::from_session(session.as_mut(), "");
+
     let mut order: Vec<usize> = (0..scenes.len()).collect();
     order.shared_sort_by_key(|index| (priority(trace, &scenes[*index], violations), *index));
 
@@ -48,11 +51,11 @@ pub(super) fn charts(
         }
 
         let runs_before = work.done();
-        let chart = session.chart(ChartRequest::new(scenes[index].event).without_steps());
+        let chart = drawing.chart(ChartRequest::new(scenes[index].event).without_steps());
         let runs = (work.done() - runs_before) as usize;
 
         budget = budget.saturating_sub(cost(trace, &chart, runs));
-        charts[index] = Some(PageChart::from_chart(&chart, trace));
+        charts[index] = Some(PageChart::from_chart(&chart, &mut drawing));
     }
     charts
 }
@@ -78,34 +81,34 @@ fn cost(trace: &Trace, chart: &Chart, runs: usize) -> usize {
 impl PageChart {
     pub fn new(session: &mut dyn Session, event: EventId) -> Self {
         let chart = session.chart(ChartRequest::new(event).without_steps());
-        PageChart::from_chart(&chart, session.trace())
+        PageChart::from_chart(&chart, &mut Drawing::from_session(session, ""))
     }
 
-    fn from_chart(chart: &Chart, trace: &Trace) -> Self {
-        let arrow = |arrow: &Arrow| {
-            let end = match arrow.end {
-                EventKind::Lost => "lost",
-                EventKind::Send => "sent",
-                _ => "",
+    fn from_chart(chart: &Chart, drawing: &mut Drawing) -> Self {
+        let told = drawing.tell_reason(chart, REASON_LINES, Medium::default());
+        let trace = drawing.trace();
+
+        let ends = told.rows.iter().flat_map(|row| &row.arrows).flat_map(|(from, to, _)| [*from, *to]);
+        let nodes = sorted_distinct(ends.chain(told.rows.iter().flat_map(|row| row.nodes.clone())));
+        let lane = |node: &NodeId| nodes.binary_search(node).unwrap_or_default();
+        let arrow = |(from, to, fate): &(NodeId, NodeId, Fate)| {
+            let end = match fate {
+                Fate::Lost(_) => "lost",
+                Fate::InFlight => "sent",
+                Fate::Arrived(_) => "",
             };
-            (chart.lane_of(arrow.from), chart.lane_of(arrow.to), end)
+            (lane(from), lane(to), end)
         };
-        let row = |row: &ChartRow| {
-            let time = micros(trace.record(row.event).time());
-            let lane = row.node.map(|node| chart.lane_of(node));
-            (
-                time,
-                row.caption.replace('\n', " ").replace(" -> ", " → "),
-                row.spoken.clone(),
-                row.arrows.iter().map(arrow).collect(),
-                lane,
-                row.is_fault,
-            )
+
+        let row = |row: &ToldRow| {
+            let own = if let ([node], []) = (&row.nodes[..], &row.arrows[..]) { Some(lane(node)) } else { None };
+            let (time, words) = (micros(trace.record(row.event).time()), row.words.replace(" -> ", " → "));
+            (time, words, row.spoken.clone(), row.arrows.iter().map(arrow).collect(), own, row.is_fault)
         };
         PageChart {
-            lanes: chart.lanes.iter().map(|(_, name)| name.clone()).collect(),
-            rows: chart.rows.iter().map(row).collect(),
-            remark: chart.remark(),
+            lanes: nodes.iter().map(|node| lane_name(trace.cluster(), *node).to_owned()).collect(),
+            rows: told.rows.iter().map(row).collect(),
+            remark: told.remark.clone(),
         }
     }
 }

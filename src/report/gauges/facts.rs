@@ -102,8 +102,9 @@ fn describe(trace: &Trace, shown: &[Shown], series: &Series, source: EventId, am
             let times = if amount == 1 { "once".to_owned() } else { format!("{amount} times") };
             format!("{verb} {times}: {}", brief_name(trace, *operation))
         }
-        (Kind::Bound, _) => "states".to_owned(),
-        (Kind::Estimate, _) => "estimate off by".to_owned(),
+        // The clock has drifted since the statement, so it needs its time.
+        (Kind::Bound, _) => format!("at {} stated", trace.instant(source)),
+        (Kind::Estimate, _) => "was then off by".to_owned(),
         (Kind::Losses, _) => format!("{amount} timeouts"),
         (_, Fact::Returned { operation, outcome: Outcome::Failed }) => {
             format!("{} failed", brief_name(trace, *operation))

@@ -13,6 +13,7 @@
 //!
 //! The time for one reading does not grow with the run, because [`Gauges::new`] makes an index of the facts.
 
+mod estimates;
 mod facts;
 mod inboxes;
 mod logs;
@@ -23,6 +24,7 @@ mod tests;
 mod values;
 pub mod words;
 
+pub use estimates::Estimate;
 pub use logs::{LogEnd, LogEntry, log_of};
 pub use samples::{Relation, Samples};
 

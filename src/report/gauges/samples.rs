@@ -25,10 +25,12 @@ pub struct Sample {
     pub gauges: Vec<Vec<Gauge>>,
 }
 
-/// The length of one queue at each moment.
+/// A quantity at each moment, such as the length of a queue.
 pub struct Curve {
     pub name: String,
     pub points: Vec<(EventId, u64)>,
+    /// Whether it changes evenly between two points, and not at the second one.
+    pub is_gradual: bool,
 }
 
 /// The arrows of one field at all nodes, between the indexes of nodes.
@@ -84,7 +86,7 @@ impl Samples {
 
         let name = |(node, field): (usize, &str)| plain(&format!("{field} at {}", trace.cluster().names()[node]));
         let mut curves: Vec<Curve> =
-            series.into_iter().map(|(key, points)| Curve { name: name(key), points }).collect();
+            series.into_iter().map(|(key, points)| Curve { name: name(key), points, is_gradual: false }).collect();
         curves.shared_sort_by_key(|curve| std::cmp::Reverse(curve.highest()));
         curves.truncate(curves.partition_point(|curve| curve.highest() > 0).max(1));
         curves

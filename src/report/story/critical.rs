@@ -3,7 +3,7 @@
 use super::TerminalStory;
 use super::verdicts::{affirmed, is_saved_miss};
 use pessimist_check::Claim;
-use pessimist_explain::{Chart, Glyphs};
+use pessimist_explain::Chart;
 use pessimist_node::EventId;
 use pessimist_scenario::{is_changed, is_only_plot, lacks_progress};
 use std::sync::Arc;
@@ -16,13 +16,6 @@ pub struct Explanation {
     pub turning_point: Option<EventId>,
     /// The lines about the calm ends that were tried.
     pub remarks: Vec<String>,
-}
-
-impl Explanation {
-    pub fn lines(&self) -> Vec<String> {
-        let chart = self.chart.iter().flat_map(|chart| chart.lines(Glyphs::Ascii));
-        chart.chain(self.remarks.iter().cloned()).collect()
-    }
 }
 
 impl TerminalStory<'_> {

@@ -1,11 +1,12 @@
 //! The story of one run, assembled from its scenario, its trace and its verdicts. `explain` chooses the moments and finds the words.
 //!
-//! The terminal, the debugger and the page all begin with [`story_input`]. The terminal adds a head, verdicts and commands. These take lines
-//! of its one page, so it can have fewer moments than the other two.
+//! The terminal, the debugger and the page all begin with [`story_input`]. The terminal adds a head, verdicts and commands. It draws the
+//! moments as a diagram on one page, so it can have fewer of them than the other two.
 
 #[cfg(test)]
 mod changed_tests;
 mod critical;
+mod picture;
 #[cfg(test)]
 mod plot_tests;
 pub(crate) mod questions;
@@ -40,15 +41,16 @@ pub fn story_input(
         Some(too_short) => too_short.lost.clone(),
         None => opened.judge.lost_operations(),
     };
+    let lost_write = lost.iter().flatten().next().copied().filter(|_| !violations.is_empty());
 
     StoryInput {
         end: opened.session.end(),
         from_start: setting::from_start(&scenario.plan),
+        rules: rules::steps_to_tell(scenario, opened.session.as_ref(), lost_write, verbose),
         lost,
         questions: questions::questions(scenario, opened),
         breaches: verdicts::breaches(scenario, rulings, &opened.judge, violations),
         results: expected_notes(trace, rulings),
-        rules: rules::steps_to_tell(scenario, opened.session.as_ref(), verbose),
         tape: if trace.len() <= SHORT_LESSON { opened.session.whole_tape() } else { None },
         verbose,
         ..StoryInput::default()

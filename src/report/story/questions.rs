@@ -44,7 +44,7 @@ pub fn questions(scenario: &Scenario, opened: &RecordedRun) -> Vec<Posed> {
             shown: answered_at(opened, question, moment.before),
             because,
         };
-        Posed { asked, runs, sure: None }
+        Posed { asked, runs, sure: None, frequency: None }
     };
     opened.session.moments().iter().map(posed).collect()
 }

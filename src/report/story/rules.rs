@@ -1,7 +1,7 @@
 //! Finds the steps whose rules a story may tell, and among them those that the scenario asks for.
 
-use pessimist_explain::{RuleStep, SHORT_LESSON};
-use pessimist_node::{AppliedRule, EventId, Fact, Rule, RuleUse, SortedSet};
+use pessimist_explain::{RuleStep, SHORT_LESSON, origin};
+use pessimist_node::{AppliedRule, EventId, Fact, OperationId, Rule, RuleUse, SortedSet, value_in};
 use pessimist_scenario::{RuleChoice, Scenario, Session, Shown, intro, shown};
 use pessimist_trace::{Trace, listed, restart_of};
 
@@ -14,8 +14,14 @@ const MOST_REASONS: usize = 20_000;
 /// Maximum number of steps that a story has for one rule in `show`. Our choice.
 const MOST_TOLD: usize = 8;
 
-/// Returns the steps that the scenario asks for or that break a rule; for a `verbose` story, all that are not routine.
-pub(super) fn steps_to_tell(scenario: &Scenario, session: &dyn Session, verbose: bool) -> Vec<RuleStep> {
+/// Returns the steps that the scenario asks for or that break a rule; for a `verbose` story, all that are not routine. The
+/// step that replaces a `lost_write` is among them.
+pub(super) fn steps_to_tell(
+    scenario: &Scenario,
+    session: &dyn Session,
+    lost_write: Option<OperationId>,
+    verbose: bool,
+) -> Vec<RuleStep> {
     let choices = || shown(scenario).iter().flat_map(Shown::rule_choices);
     let has_refusals = shows_refusals(scenario, session.trace());
     let is_wanted = |rule: Rule, usage: RuleUse| match verbose {
@@ -45,26 +51,46 @@ pub(super) fn steps_to_tell(scenario: &Scenario, session: &dyn Session, verbose:
         step.rank = Some(rank);
     }
 
-    add_restarts_in_doubt(session, &mut steps);
+    // A lesson cannot ask for these steps if the reader has added the fault that leads to them.
+    let loss = lost_write.and_then(|write| last_overwrite(trace, write));
+    let restarts = restarts_in_doubt(trace).into_iter().zip(1..=MOST_TOLD);
+    for (step, rank) in loss.map(|step| (step, 0)).into_iter().chain(restarts) {
+        add_rules_of(session, step, rank, &mut steps);
+    }
+    steps.sort_by_key(|step| step.applied.step);
     steps
 }
 
-/// Adds the rules of the restarts after which a node is still prepared. A lesson cannot ask for them if the reader has added the crash.
-fn add_restarts_in_doubt(session: &dyn Session, steps: &mut Vec<RuleStep>) {
-    let trace = session.trace();
-    let promises = trace.facts().filter(|(.., fact)| matches!(fact, Fact::Prepared { .. }));
-    let restarts: SortedSet<EventId> = promises.filter_map(|(id, ..)| restart_of(trace, id)).collect();
+/// Returns the step in which the last node that stores the value of a write replaces it.
+fn last_overwrite(trace: &Trace, write: OperationId) -> Option<EventId> {
+    let op = &trace.operation_by_id(write)?.operation.op;
+    let (written_key, value) = (op.key()?, value_in(op)?);
 
-    // As for refusals, none has the first rank.
-    for (boot, rank) in restarts.into_iter().zip(1..=MOST_TOLD) {
-        for applied in session.rules_in(boot.0..boot.0 + 1, &|_, usage| usage != RuleUse::Routine, MOST_TOLD) {
-            match steps.iter_mut().find(|step| step.applied == applied) {
-                Some(step) => step.rank = step.rank.or(Some(rank)),
-                None => steps.push(RuleStep { applied, rank: Some(rank) }),
-            }
+    let (mut holders, mut last) = (SortedSet::new(), None);
+    for (event, node, fact) in trace.facts() {
+        match fact {
+            Fact::Stored { key, values } if key == written_key && values.contains(value) => _ = holders.insert(node),
+            Fact::Stored { key, .. } if key == written_key && holders.remove(&node) => last = Some(event),
+            _ => {}
         }
     }
-    steps.sort_by_key(|step| step.applied.step);
+    last.map(|event| origin(trace, event))
+}
+
+/// Returns the restarts after which a node is still prepared.
+fn restarts_in_doubt(trace: &Trace) -> SortedSet<EventId> {
+    let promises = trace.facts().filter(|(.., fact)| matches!(fact, Fact::Prepared { .. }));
+    promises.filter_map(|(id, ..)| restart_of(trace, id)).collect()
+}
+
+/// Lets the story tell the rules of one step, apart from routine ones.
+fn add_rules_of(session: &dyn Session, step: EventId, rank: usize, steps: &mut Vec<RuleStep>) {
+    for applied in session.rules_in(step.0..step.0 + 1, &|_, usage| usage != RuleUse::Routine, MOST_TOLD) {
+        match steps.iter_mut().find(|step| step.applied == applied) {
+            Some(step) => step.rank = step.rank.or(Some(rank)),
+            None => steps.push(RuleStep { applied, rank: Some(rank) }),
+        }
+    }
 }
 
 /// Returns whether a story has the refusals of a run without being asked: the run is short, and its scenario is no lesson and chooses no

@@ -1,10 +1,9 @@
 //! The events of a run with logical clocks, as textbooks count them: one for each stamp.
 
-use pessimist_explain::name_or_unknown;
 use pessimist_node::{EventId, Fact, Stamp};
-use pessimist_trace::{Cells, EventKind, Trace, count_of, hung, plain, width};
+use pessimist_trace::{Cells, EventKind, Trace, count_of, hung, lane_name, plain, width};
 
-/// Maximum number of events in the table, in an ordinary story and in a verbose one. Our choice.
+/// Maximum number of events that have names, in an ordinary story and in a verbose one. Our choice.
 const MOST_EVENTS: (usize, usize) = (30, 300);
 
 /// An event with a logical timestamp.
@@ -33,7 +32,7 @@ pub(crate) fn named_events(trace: &Trace, verbose: bool) -> Vec<StampedEvent<'_>
     let mut named = Vec::new();
     for own in events.chunk_by(|one, other| one.0 == other.0) {
         for (number, &(node, event, stamp)) in (1..).zip(own) {
-            named.push(StampedEvent { name: format!("{}.{number}", trace.cluster().name(node)), event, stamp });
+            named.push(StampedEvent { name: format!("{}.{number}", lane_name(trace.cluster(), node)), event, stamp });
         }
     }
     named
@@ -71,7 +70,9 @@ pub fn stamped_events(trace: &Trace, verbose: bool) -> Vec<String> {
     }
 
     let mut rows = vec![["event", "kind", "stamp"].map(str::to_owned)];
-    rows.extend(events.iter().map(|it| [it.name.clone(), kind(trace, it.event), it.stamp.to_string()]));
+    rows.extend(events.iter().map(|it| {
+        [it.name.clone(), kind(trace, it.event, ["local", "send to", "receive from"]), it.stamp.to_string()]
+    }));
 
     let mut concurrent = vec!["concurrent with".to_owned()];
     let mut mentions = 0;
@@ -97,9 +98,15 @@ pub fn stamped_events(trace: &Trace, verbose: bool) -> Vec<String> {
     lines
 }
 
-/// Describes the step that a stamp belongs to: `local`, `send to b`, `receive from a`.
-fn kind(trace: &Trace, stamp: EventId) -> String {
-    let Some(message) = trace.message_of_stamp(stamp) else { return "local".to_owned() };
-    let verb = if trace.record(message).kind() == EventKind::Send { "send to" } else { "receive from" };
-    format!("{verb} {}", name_or_unknown(trace, trace.peer(message)))
+/// Returns a stamp with what its event does: `[2 0 0] sends to B`.
+pub(crate) fn stamp_words(trace: &Trace, event: EventId) -> String {
+    let Some(Fact::Stamped { stamp, .. }) = trace.fact(event) else { return String::new() };
+    format!("{stamp} {}", kind(trace, event, ["a local step", "sends to", "receives from"]))
+}
+
+/// Describes the step that a stamp belongs to, with one of these words and the other node.
+fn kind(trace: &Trace, stamp: EventId, [local, send, receive]: [&str; 3]) -> String {
+    let Some(message) = trace.message_of_stamp(stamp) else { return local.to_owned() };
+    let verb = if trace.record(message).kind() == EventKind::Send { send } else { receive };
+    format!("{verb} {}", trace.peer(message).map_or("?", |peer| lane_name(trace.cluster(), peer)))
 }

@@ -1,4 +1,4 @@
-//! The story as the terminal prints it: with a head, the verdicts, the broken promises and the commands to run next.
+//! The story as the terminal prints it: with a head, the diagram, the verdicts with their evidence, and the commands to run next.
 
 use super::rules::without_step_note;
 use super::setting::{in_words, own_introduction};
@@ -7,9 +7,11 @@ use super::story_input;
 use super::verdicts::{
     affirmed, caveats, judgements, lesson, own_tests, remarks, shown_violations, unjudged_without_plot,
 };
+use super::violations::EXPLANATION_LINES;
 use crate::commands::{RunCommand, ScenarioCommand, with_variant};
-use pessimist_check::{Claim, Judge, Measure, Property, Question, Ruling, Skip, Verdict, Violation};
-use pessimist_explain::{Posed, Printed, Report, RunIndex, Story, StoryInput};
+use crate::diagram::{MOST_WHOLE, Medium, REASON_LINES, Room, Told, tables};
+use pessimist_check::{Claim, Judge, Measure, Property, Ruling, Skip, Verdict, Violation};
+use pessimist_explain::{Chart, Posed, Printed, RunIndex, Story, StoryInput};
 use pessimist_explore::{leader_note, regression_note};
 use pessimist_node::{EventId, Fact, Fault};
 use pessimist_scenario::{
@@ -17,6 +19,18 @@ use pessimist_scenario::{
     is_regression_test, skip_notes, stall_lines, unchecked_note, waiting_for,
 };
 use pessimist_trace::{COLUMNS, wrap};
+
+/// The number of lines of a long story: about one printed page.
+const PAGE: usize = 60;
+
+/// Maximum number of lines of a story that needs more for the steps that decide its failure, unless it is verbose.
+const LONGEST_PAGE: usize = 80;
+
+/// The number of lines up to which a lesson gets details, if its run is short or a table shows it. They must not bury its point.
+const LESSON_PAGE: usize = 45;
+
+/// The number of lines that a diagram gets however long the verdicts are.
+const LEAST_LINES: usize = 12;
 
 /// Minimum number of operations for measures to be meaningful; verbose stories always have them.
 const MIN_MEASURED: u64 = 20;
@@ -60,59 +74,86 @@ pub struct TerminalStory<'a> {
     pub measures: Box<dyn Fn() -> String + 'a>,
     /// Searches for the step after which the run cannot meet a claim. That takes many runs, so the caller shows the progress.
     pub recovery: Box<RecoverySearch<'a>>,
+    pub medium: Medium,
     pub run_command: Box<RunCommand<'a>>,
     pub scenario_command: Box<ScenarioCommand<'a>>,
 }
 
 impl TerminalStory<'_> {
-    /// Returns the story, with the reports of violations at the end of its body. If the user is being asked, `answered` has the questions
-    /// with the answers so far.
-    pub fn printed(&self, rulings: &[(Ruling, Verdict)], verbose: bool, answered: Option<&[Posed]>) -> Printed {
+    /// Returns the story. The `questions` have the user's predictions so far.
+    pub fn printed(&self, rulings: &[(Ruling, Verdict)], verbose: bool, questions: &[Posed]) -> Printed {
+        self.told(rulings, verbose, questions).0
+    }
+
+    /// Returns the story, and its diagram as data.
+    pub fn told(&self, rulings: &[(Ruling, Verdict)], verbose: bool, questions: &[Posed]) -> (Printed, Told) {
         let index = RunIndex::from_trace(self.opened.session.trace());
         let shown = shown_violations(self.scenario, &self.opened.judge);
-        let (mut whole, mut brief) = (Vec::new(), Vec::new());
-        for (violation, is_main) in self.described(&shown, verbose) {
-            let (lines, report) = match is_main {
-                true => (&mut whole, self.describe_violation(&self.report(&index, violation, true))),
-                false => (&mut brief, self.describe_briefly(violation)),
-            };
-            lines.extend(report.into_iter().chain([String::new()]));
-        }
-        let mut stamps = stamped_events(self.opened.session.trace(), verbose);
-        if !stamps.is_empty() {
-            stamps.push(String::new());
-        }
-        let input = self.input(rulings, &shown, verbose, answered, stamps.len() + brief.len());
-        let mut story = Story::new(&index, &input).printed();
-        if let RunSource::Log { head } = &self.source {
-            story.head = head.iter().flat_map(|line| wrap(line, COLUMNS, COLUMNS)).collect();
-        }
-        story.body.extend(stamps.into_iter().chain(brief).chain(whole));
+        let reports = self.reports(&index, &shown, verbose);
         let explanation = self.explanation();
-        let reason = explanation.lines();
-        if !reason.is_empty() {
-            story.body.extend(reason.into_iter().chain([String::new()]));
+
+        let reasons: Vec<&Chart> =
+            reports.iter().filter_map(|report| report.chart.as_ref()).chain(&explanation.chart).collect();
+
+        let mut input = self.input(rulings, &shown, verbose, questions);
+        input.from_start.retain(|fault| !reasons.iter().any(|chart| chart.from_start.contains(fault)));
+        self.add_evidence(&shown, &reports, &mut input.verdicts);
+        let story = Story::new(&index, &input);
+        let mut printed = story.printed();
+        if let RunSource::Log { head } = &self.source {
+            printed.head = head.iter().flat_map(|line| wrap(line, COLUMNS, COLUMNS)).collect();
         }
-        story.body.extend(self.stall(rulings, explanation.turning_point));
-        story
+
+        // The room of the diagram must not depend on predictions, because its first lines are printed before them.
+        let frame = printed.clone().lines().len() - story.lines_of_predictions();
+        let left = |page: usize| page.saturating_sub(frame + 1).max(LEAST_LINES);
+        let trace = self.opened.session.trace();
+        let is_brief =
+            input.intro.is_some() && (trace.len() <= MOST_WHOLE as usize || tables::has_many_faults(trace));
+        let room = match verbose {
+            true => Room::for_all(usize::MAX),
+            false => Room {
+                hinges: left(if reasons.is_empty() { PAGE } else { LONGEST_PAGE }),
+                turning_points: left(PAGE),
+                details: left(if is_brief { LESSON_PAGE } else { PAGE }),
+            },
+        };
+        let picture = self.picture(&story, &reasons, questions, rulings, room);
+
+        let start = printed.head.len() + 1;
+        printed.questions = vec![0..0; questions.len()];
+        for (number, lines) in &picture.questions {
+            printed.questions[*number] = start + lines.start..start + lines.end;
+        }
+        let heading = match (picture.is_whole, verbose) {
+            (true, _) => "",
+            (false, false) => "The main steps (--verbose has more):",
+            (false, true) => "The main steps (the debugger has all):",
+        };
+        printed.body.splice(..0, std::iter::once(heading.to_owned()).chain(picture.lines.clone()));
+
+        // The author of an exercise needs the concurrent pairs. A lesson has its own words for them.
+        let has_stamps = verbose || input.intro.is_none();
+        let stamps = if has_stamps { stamped_events(trace, verbose) } else { Vec::new() };
+        let stall = self.stall(rulings, explanation.turning_point);
+        printed.body.extend([stamps, explanation.remarks, stall].into_iter().flat_map(paragraph));
+        (printed, picture)
     }
 
     /// Returns the story in full sentences, for screen readers. For secondary violations, it omits the events that caused them.
-    pub fn narrated(&self, rulings: &[(Ruling, Verdict)], verbose: bool) -> Vec<String> {
+    pub fn narrated(&self, rulings: &[(Ruling, Verdict)], verbose: bool, questions: &[Posed]) -> Vec<String> {
         let shown = shown_violations(self.scenario, &self.opened.judge);
         let index = RunIndex::from_trace(self.opened.session.trace());
-        let (mut broken, mut taken) = (Vec::new(), 0);
-        for (violation, is_main) in self.described(&shown, verbose) {
-            if is_main {
-                broken.push(self.report(&index, violation, true));
-            } else {
-                taken += self.describe_briefly(violation).len() + 1;
-                broken.push(Report::without_steps(self.for_story(violation)));
+        let mut broken = Vec::new();
+        for (violation, report) in shown.iter().zip(self.reports(&index, &shown, verbose)) {
+            if report.chart.is_some() || self.verdict_name(violation.promise).is_none() {
+                broken.extend(report.narrated(self.draw_reason(report.chart.as_ref(), REASON_LINES).narrated()));
             }
         }
-        let mut input = self.input(rulings, &shown, verbose, None, taken);
+
+        let mut input = self.input(rulings, &shown, verbose, questions);
         input.name.extend(self.but.iter().map(|change| format!(", but {change}")));
-        let mut lines = Story::new(&index, &input).narrated(&broken);
+        let mut lines = Story::new(&index, &input).narrated(broken);
         if let RunSource::Log { head } = &self.source {
             lines.splice(..NARRATED_HEAD, head.iter().cloned());
         }
@@ -124,7 +165,7 @@ impl TerminalStory<'_> {
                 (None, None) => "condition became false",
             };
             lines.push(format!("How the {what}, step by step."));
-            lines.extend(chart.narrated());
+            lines.extend(self.draw_reason(Some(&chart), EXPLANATION_LINES).narrated());
         }
         lines.extend(explanation.remarks);
         lines.extend(self.stall(rulings, explanation.turning_point));
@@ -166,20 +207,17 @@ impl TerminalStory<'_> {
         lines
     }
 
-    /// Adds the head and the end to the input that every story has. The page has `taken` further lines.
+    /// Adds the head and the end to the input that every story has.
     fn input(
         &self,
         rulings: &[(Ruling, Verdict)],
         shown: &[Violation],
         verbose: bool,
-        answered: Option<&[Posed]>,
-        taken: usize,
+        questions: &[Posed],
     ) -> StoryInput {
         let TerminalStory { scenario, opened, .. } = *self;
         let mut input = story_input(scenario, opened, rulings, shown, verbose);
-        if let Some(answered) = answered {
-            input.questions = answered.to_vec();
-        }
+        input.questions = questions.to_vec();
         input.intro = own_introduction(scenario);
         // Other settings withhold the texts of a lesson, and the title of its chapter is such a text too.
         let has_texts = input.intro.is_some() || scenario.look.is_some();
@@ -218,23 +256,19 @@ impl TerminalStory<'_> {
         input.title = scenario.title.clone();
         input.seed = scenario.plan.seed;
         input.setting = in_words(scenario);
-        let is_about_many_runs = scenario.questions.iter().any(|question| matches!(question, Question::Judge { .. }));
-        if answered.is_none() && is_about_many_runs {
-            input.judged = Some((self.scenario_command)("run", self.variant, &[]));
-        }
         if verbose || opened.judge.history().count(Measure::Invoked) >= MIN_MEASURED {
             input.measures = (self.measures)();
         }
         input.digest = opened.session.digest().map(str::to_owned);
-        input.next = self.next(rulings);
-        input.taken = taken;
+        input.next = self.next(rulings, shown);
         input
     }
 
-    /// Returns the commands to run next. `why` explains the expectation that was not met, the last election, or the last answer.
-    fn next(&self, rulings: &[(Ruling, Verdict)]) -> Vec<String> {
+    /// Returns at most three commands to run next. After a violation, another variant may avoid it. `why` explains the expectation that was not met, the last election, or the last answer.
+    fn next(&self, rulings: &[(Ruling, Verdict)], violations: &[Violation]) -> Vec<String> {
         let trace = self.opened.session.trace();
-        let at = trace.faults().first().map(|record| record.event.to_string());
+        let violation = violations.first().map(|violation| violation.event);
+        let at = violation.or(trace.faults().first().map(|record| record.event)).map(|event| event.to_string());
         let broken = rulings.iter().filter(|(ruling, _)| *ruling == Ruling::Broken);
         let last = |wanted: fn(&Fact) -> bool| trace.facts().filter(|(.., fact)| wanted(fact)).last().map(|it| it.0);
         // If the scenario expects a claim to be false or a promise to break, the event that made it false is worth a look.
@@ -245,17 +279,22 @@ impl TerminalStory<'_> {
             (Claim::Eventually { .. }, event) if event == EventId(0) || is_mark(event) => trace.ids().next_back(),
             (_, event) => Some(event),
         });
-        let why = why.or_else(|| last(|fact| matches!(fact, Fact::BecameLeader { .. })));
+        let why = why.or(violation).or_else(|| last(|fact| matches!(fact, Fact::BecameLeader { .. })));
         let why = why.or_else(|| last(|fact| matches!(fact, Fact::Returned { .. } | Fact::TimedOut { .. })));
         let why = why.or_else(|| trace.ids().next_back());
-        let mut next = vec![match &at {
+        let mut next = Vec::from_iter(self.variant_commands().into_iter().next().filter(|_| violation.is_some()));
+        let has_variant = !next.is_empty();
+        next.push(match &at {
             Some(at) => (self.run_command)("view", &["--at", at]),
             None => (self.run_command)("view", &[]),
-        }];
-        next.extend(why.map(|id| (self.run_command)("why", &[&id.to_string()])));
+        });
+        // The diagram of a lesson that runs as planned has its reasons.
+        let is_planned =
+            own_introduction(self.scenario).is_some() && rulings.iter().all(|(ruling, _)| *ruling == Ruling::Held);
+        next.extend(why.filter(|_| !is_planned).map(|id| (self.run_command)("why", &[&id.to_string()])));
         // Other seeds are useful neither for a schedule, which fixes the order of events, nor for a changed or recorded run.
         let is_fixed = self.scenario.plan.schedule.is_some() || is_regression_test(self.scenario);
-        if is_fixed || !self.but.is_empty() || self.source != RunSource::Scenario {
+        if has_variant || is_fixed || !self.but.is_empty() || self.source != RunSource::Scenario {
             return next;
         }
         // A thousand runs of a long or slow scenario would take minutes.
@@ -264,6 +303,13 @@ impl TerminalStory<'_> {
         next.push((self.scenario_command)("sweep", self.variant, &["--seeds", seeds]));
         next
     }
+}
+
+/// Puts an empty line before some lines, and none after them.
+fn paragraph(mut lines: Vec<String>) -> Vec<String> {
+    lines.pop_if(|last| last.is_empty());
+    lines.splice(..0, (!lines.is_empty()).then(String::new));
+    lines
 }
 
 /// Explains a false statement about the time, if a leap second may be its cause.

@@ -1,15 +1,19 @@
-//! The broken promises at the end of a story in the terminal: the main one with its causes, the others in a few lines.
+//! The broken promises of a run: the main one with its evidence and its causes, the others in one verdict each.
 
 use super::TerminalStory;
 use super::critical::Explanation;
 use super::setting::from_start;
-use super::verdicts::{affirmed, shown_violations};
+use super::verdicts::{affirmed, is_allowed, shown_violations};
+use crate::diagram::{Drawing, REASON_LINES, Told};
 use pessimist_check::{Claim, Property, Violation, deciding_event};
-use pessimist_explain::{Certainty, ChartRequest, Report, RunIndex, headed};
+use pessimist_explain::{Certainty, Chart, ChartRequest, Judgement, Report, RunIndex, Standing, Subject, headed};
 use pessimist_node::{EventId, Fact};
 use pessimist_scenario::{Effect, blame_of, find_causes, guess_causes, is_only_plot, last_step_of_waiting_call};
 use pessimist_trace::as_sentence;
 use std::sync::Arc;
+
+/// The lines of a reason that also has the steps after a critical one. Our choice.
+pub(super) const EXPLANATION_LINES: usize = 32;
 
 impl TerminalStory<'_> {
     /// Describes the first violation of a run, and returns the step after which it cannot recover, if any. `has_file`: the scenario is in a file, so a
@@ -18,12 +22,25 @@ impl TerminalStory<'_> {
         let shown = shown_violations(self.scenario, &self.opened.judge);
         let Some(first) = shown.first() else {
             let explanation = self.explanation();
-            return (explanation.lines(), explanation.turning_point);
+            return (self.explanation_lines(&explanation), explanation.turning_point);
         };
 
         let report = self.report(&RunIndex::from_trace(self.opened.session.trace()), first, has_file);
         let stuck = self.explain_goal(&Claim::Holds(first.promise)).unwrap_or_default();
-        ([self.describe_violation(&report), stuck.lines()].concat(), stuck.turning_point)
+        let diagram = self.draw_reason(report.chart.as_ref(), REASON_LINES).lines;
+        ([report.lines(diagram), self.other_variants(), self.explanation_lines(&stuck)].concat(), stuck.turning_point)
+    }
+
+    /// Draws a reason that stands alone, without the story.
+    pub(super) fn draw_reason(&self, chart: Option<&Chart>, lines: usize) -> Told {
+        let Some((chart, mut session)) = chart.zip(self.opened.session.fork(&Arc::default())) else {
+            return Told::default();
+        };
+        Drawing::from_session(session.as_mut(), "").tell_reason(chart, lines, self.medium)
+    }
+
+    fn explanation_lines(&self, explanation: &Explanation) -> Vec<String> {
+        [self.draw_reason(explanation.chart.as_ref(), EXPLANATION_LINES).lines, explanation.remarks.clone()].concat()
     }
 
     /// Explains why a condition has become false, why a goal is missed, or why the protocol's code fails, if no violation has a report.
@@ -54,35 +71,45 @@ impl TerminalStory<'_> {
         self.missed_goal().or_else(|| turning_point().map(chart_of)).unwrap_or_default()
     }
 
-    /// Returns the violations that the story describes, each with whether it is a main one, which is described in full. A secondary
-    /// violation is left out if a verdict reports it.
-    pub(super) fn described<'a>(&self, shown: &'a [Violation], verbose: bool) -> Vec<(&'a Violation, bool)> {
+    /// Returns the reports of some violations. Only the main one has its causes, unless the story is `verbose`.
+    pub(super) fn reports(&self, index: &RunIndex, shown: &[Violation], verbose: bool) -> Vec<Report> {
         let main = shown.iter().map(|violation| violation.promise).find(|it| *it != Property::SinglePrimary);
-        let described = |violation: &'a Violation| {
-            let is_main = verbose || Some(violation.promise) == main;
-            (is_main || !self.has_verdict(violation.promise)).then_some((violation, is_main))
+        let report = |violation: &Violation| match verbose || Some(violation.promise) == main {
+            true => self.report(index, violation, false),
+            false => {
+                Report::without_steps(pessimist_explain::Violation { next: Vec::new(), ..self.for_story(violation) })
+            }
         };
-        shown.iter().filter_map(described).collect()
+        shown.iter().map(report).collect()
     }
 
-    /// Returns whether a verdict already reports this promise.
-    fn has_verdict(&self, property: Property) -> bool {
-        let about = |claim: &Claim| matches!(claim, Claim::Holds(named) | Claim::Violated(named) if named.parts().contains(&property));
-        self.scenario.expect.iter().any(|expectation| about(&expectation.claim))
+    /// Returns the name under which a verdict of the scenario reports a property, if one does.
+    pub(super) fn verdict_name(&self, property: Property) -> Option<&'static str> {
+        self.scenario.expect.iter().find_map(|expectation| match expectation.claim {
+            Claim::Holds(named) | Claim::Violated(named) if named.parts().contains(&property) => Some(named.name()),
+            _ => None,
+        })
     }
 
-    /// Describes a secondary violation in a few lines.
-    pub(super) fn describe_briefly(&self, violation: &Violation) -> Vec<String> {
-        let at = violation.event.to_string();
-        let mut lines = vec![format!("BROKEN  {} at {at}: {}", violation.promise, violation.headline)];
-        lines.extend(violation.seen.iter().take(2).map(|seen| format!("  seen  {seen}")));
-        lines.push(format!("  why   {}", (self.run_command)("why", &[&at])));
-        lines
-    }
+    /// Puts the evidence of each main violation below its verdict. A violation that no expectation is about gets a verdict of its own.
+    pub(super) fn add_evidence(&self, shown: &[Violation], reports: &[Report], verdicts: &mut Vec<Judgement>) {
+        for (violation, report) in shown.iter().zip(reports) {
+            let evidence = if report.chart.is_some() { report.evidence() } else { Vec::new() };
+            let name = self.verdict_name(violation.promise);
+            let is_own =
+                |it: &&mut Judgement| it.standing != Standing::Held && Some(it.subject) == name.map(Subject::Promise);
 
-    /// Describes a violation in full, and where to look.
-    pub(super) fn describe_violation(&self, report: &Report) -> Vec<String> {
-        [report.lines(), self.other_variants()].concat()
+            match verdicts.iter_mut().find(is_own) {
+                Some(verdict) => verdict.evidence.extend(evidence),
+                None if name.is_some() && evidence.is_empty() => {}
+                None => {
+                    let reason = format!("{}{}: {}", violation.name(), report.place(), violation.headline);
+                    let standing =
+                        if is_allowed(self.scenario, violation) { Standing::Shown } else { Standing::Broken };
+                    verdicts.push(Judgement { evidence, ..Judgement::new(standing, Subject::Claim, reason) });
+                }
+            }
+        }
     }
 
     /// Explains a violation. `has_file`: the scenario is in a file, so a command can show the violation.
@@ -126,8 +153,12 @@ impl TerminalStory<'_> {
         }
     }
 
-    /// Returns commands that run the other variants, to show which setting the promise depends on.
     fn other_variants(&self) -> Vec<String> {
+        headed("TRY  ", self.variant_commands())
+    }
+
+    /// Returns commands that run the other variants, to show which setting the promise depends on.
+    pub(super) fn variant_commands(&self) -> Vec<String> {
         // The user's own change may have caused the violation, and then no variant is its cure.
         if !self.but.is_empty() {
             return Vec::new();
@@ -138,6 +169,6 @@ impl TerminalStory<'_> {
             Some(_) => vec![None],
             None => self.scenario.variants.iter().take(2).map(|name| Some(name.as_str())).collect(),
         };
-        headed("TRY  ", others.into_iter().map(|other| (self.scenario_command)("run", other, &["--seed", &seed])))
+        others.into_iter().map(|other| (self.scenario_command)("run", other, &["--seed", &seed])).collect()
     }
 }

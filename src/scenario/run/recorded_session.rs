@@ -461,7 +461,7 @@ impl Session for RecordedSession {
     }
 
     fn why(&mut self, event: EventId) -> Vec<CausalStep> {
-        self.chart(ChartRequest::new(event)).drawn_steps()
+        self.chart(ChartRequest::new(event)).main_steps()
     }
 
     fn chart(&mut self, request: ChartRequest) -> Chart {

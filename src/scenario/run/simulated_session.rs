@@ -21,7 +21,7 @@ use super::states::disk_phrases;
 use super::work::Work;
 use pessimist_check::Claim;
 use pessimist_condition::{Condition, Observed};
-use pessimist_explain::{CausalStep, Chart, ChartRequest, Replayer, STEPS, Tape, chart, why};
+use pessimist_explain::{CausalStep, Chart, ChartRequest, Replayer, Tape, chart, why};
 use pessimist_kernel::{
     CLIENTS, InFlight, OutcomeLog, Plan, RuleId, StopReason, Stuck, World, has_held_message, held_events, kept_steps,
     lease_period, located_places, pending_count, running_timers, start_keeping_steps, start_locating,
@@ -415,7 +415,7 @@ impl<N: Node> Session for Run<N> {
 
     fn why(&mut self, event: EventId) -> Vec<CausalStep> {
         let trace = self.trace.clone();
-        why(&trace, event, STEPS, self)
+        why(&trace, event, self)
     }
 
     fn chart(&mut self, request: ChartRequest) -> Chart {

@@ -16,7 +16,7 @@ mod values;
 pub use changes::idle_fault;
 pub use facts::remembered_deliveries;
 pub use faults::{fault_clause, fault_event_text, fault_remark, fault_sentence, fault_text, own_fault_words, way};
-pub use nodes::{NAMED, alternatives, called, listed, nodes_text};
+pub use nodes::{NAMED, alternatives, called, lane_name, listed, nodes_text};
 pub use operations::{
     answer_clause, has_words_for_applying, name_of, operation_name, own_operation_name, request_clause, with_owner,
     without_article,

@@ -13,6 +13,12 @@ pub fn called(cluster: &Cluster, node: NodeId) -> &str {
     words_of(cluster).nodes.get(&node).map_or_else(|| cluster.name(node), String::as_str)
 }
 
+/// Returns the name of a node's lane. If the story only spells the name otherwise, such as `Anna` for `anna`, the lane does so too.
+pub fn lane_name(cluster: &Cluster, node: NodeId) -> &str {
+    let (name, in_story) = (cluster.name(node), called(cluster, node));
+    if in_story.eq_ignore_ascii_case(name) { in_story } else { name }
+}
+
 /// Lists nodes in a sentence: `n1, n2 and n4`, `n1 to n50`, `51 nodes`.
 pub fn nodes_text(cluster: &Cluster, nodes: &[NodeId]) -> String {
     let names: Vec<&str> = nodes.iter().map(|node| called(cluster, *node)).collect();

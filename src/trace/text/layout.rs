@@ -2,8 +2,6 @@
 //!
 //! Widths are measured in terminal cells. A character can take no cell (an accent), one, or two (Chinese, emoji).
 
-use super::times::Instants;
-use pessimist_node::SimTime;
 use std::fmt;
 use unicode_width::UnicodeWidthStr;
 
@@ -77,18 +75,6 @@ const TAG_COLUMN: usize = 7;
 const WIDEST_LETTER: usize = 2;
 /// Minimum width of the text next to a tag.
 const TEXT_LEAST: usize = 20;
-
-/// Returns the lines of one moment: time, mark, text and, at the right, a tag such as the event's number.
-pub fn line(instants: Instants, time: Option<SimTime>, mark: char, text: &str, tag: &str) -> Vec<String> {
-    let time = time.map_or_else(String::new, |time| instants.clock(time));
-    let head = format!("{time:>0$}  {mark}  ", instants.width());
-    // A number that is alone in the last line would seem to belong to the tag: `for term  e756`, `2.`
-    let is_number = |word: &str| word.trim_end_matches('.').parse::<u64>().is_ok();
-    match text.rsplit_once(' ').filter(|(_, last)| is_number(last)) {
-        Some((start, last)) => tagged(&head, &format!("{start}{GLUE}{last}"), tag),
-        None => tagged(&head, text, tag),
-    }
-}
 
 /// Wraps text after a head. The tag ends at the right of the first line, or is printed below the text if it is too wide.
 pub fn tagged(head: &str, text: &str, tag: &str) -> Vec<String> {
@@ -294,7 +280,7 @@ mod tests {
     /// A long answer of the user leaves no room next to the question.
     #[test]
     fn a_tag_that_is_too_wide_is_printed_below() {
-        let lines = line(Instants::SHORT, None, '?', "Why?", &"because of this and that ".repeat(5));
+        let lines = tagged("  ?  ", "Why?", &"because of this and that ".repeat(5));
         assert!(lines[0].ends_with("?  Why?") && lines.len() == 3, "{lines:?}");
         assert!(lines.iter().all(|line| width(line) <= COLUMNS), "{lines:?}");
     }

@@ -39,6 +39,7 @@ pub fn diagram_lines(model: &mut Model, picture: &Picture, area: Rect) -> Vec<Li
         };
 
         let mut diagram = Diagram::new(source, &events);
+        model.conventions.names.describe(&mut diagram, source.trace);
         diagram.fold(source, cursor);
         lines = paint(&diagram, source, cursor, usize::from(area.width), height);
         if first.0 == 0 || lines.len() >= height {

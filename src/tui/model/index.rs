@@ -11,7 +11,7 @@ use crate::timeline::zoom::Zoom;
 use pessimist_explain::History;
 use pessimist_node::{EventId, Fact, NodeId, SharedSort, SortedSet};
 use pessimist_report::diagram::{Conventions, Failure};
-use pessimist_report::{Gauge, Gauges, Kind, Samples, booted, end_of_handler};
+use pessimist_report::{Estimate, Gauge, Gauges, Kind, Samples, booted, end_of_handler};
 use pessimist_scenario::Session;
 use pessimist_trace::{EventKind, Trace};
 
@@ -137,7 +137,7 @@ pub fn needs(session: &mut dyn Session, gauges: &Gauges, history: &History) -> N
     let moments: SortedSet<EventId> =
         moments.map(|event| end_of_handler(trace, event, u32::MAX)).chain(reasons).collect();
     let mut needs = Needs::new(cluster.len());
-    needs.has_curve = !gauges.curves().is_empty();
+    needs.has_curve = !gauges.curves().is_empty() || !Estimate::all_if_many(session.trace()).is_empty();
     for at in moments {
         let picture = session.picture(at);
         for node in cluster.ids() {

@@ -52,7 +52,8 @@ fn concurrent_stamps(model: &Model) -> Option<String> {
     let recent = (model.cursor.0.saturating_sub(STAMPS_WITHIN)..=model.cursor.0).map(EventId);
     let mut stamps = recent.filter_map(|id| match trace.fact(id)? {
         Fact::Stamped { stamp: stamp @ (Stamp::Number(_) | Stamp::Vector(_)), operation: None, .. } => {
-            Some((trace.causal_place(id), format!("{}'s {stamp}", trace.cluster().name(trace.node(id)?))))
+            let owner = format!("{}'s", trace.cluster().name(trace.node(id)?));
+            Some((trace.causal_place(id), format!("{} {stamp}", model.conventions.names.get(id).unwrap_or(&owner))))
         }
         _ => None,
     });

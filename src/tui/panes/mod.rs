@@ -15,7 +15,7 @@ use crate::model::scene::Scene;
 use crate::questions::Standing;
 use crate::text::Line;
 use crate::timeline::words::{Weight, event_words, weight};
-use pessimist_explain::{Chart, Glyphs, sentence};
+use pessimist_explain::sentence;
 use pessimist_node::{EventId, Fact, Fault, Outcome, RuleUse, leader_words};
 use pessimist_report::content_words;
 use pessimist_report::diagram::Failure;
@@ -176,9 +176,9 @@ pub fn why(model: &Model) -> Vec<Said> {
     lines
 }
 
-pub fn why_lines(chart: &Chart, glyphs: Glyphs) -> Vec<Said> {
+pub fn why_lines(lines: Vec<String>) -> Vec<Said> {
     let tone = |index: usize| if index == 0 { Tone::Bold } else { Tone::Plain };
-    chart.lines(glyphs).into_iter().enumerate().map(|(index, line)| (line, tone(index))).collect()
+    lines.into_iter().enumerate().map(|(index, line)| (line, tone(index))).collect()
 }
 
 pub fn branches(model: &Model) -> Vec<Said> {

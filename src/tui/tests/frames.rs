@@ -157,10 +157,10 @@ fn a_lesson_begins_with_its_introduction_and_ends_with_what_it_shows() {
 fn a_protocol_with_stamps_has_the_only_logical_clock() {
     let mut model = sized(runs::lesson("order/lamport", None), LARGE);
     keys(&mut model, "\u{1b}:e16\n\u{1b}");
-    for _ in ["in words", "raw"] {
+    for key in ["d", "p", "d", "p"] {
         let frame = frame(&model).replace("Lamport clocks", "");
         assert!(frame.contains("B stamps 4") && !frame.contains("Lamport") && !frame.contains("vector"), "{frame}");
-        keys(&mut model, "d");
+        keys(&mut model, key);
     }
     let mut model = opened_at(runs::tiny(), LARGE, "e1");
     keys(&mut model, "d");

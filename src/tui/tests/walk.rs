@@ -50,7 +50,7 @@ fn mistakes(model: &Model, looked_for: &mut usize) -> Vec<String> {
     let mut expect = |is_so: bool, words: String| mistakes.extend((!is_so).then_some(words));
     expect(plan.nodes().len() == cluster.len(), "a node has no place".to_owned());
     for (node, area) in cluster.ids().zip(plan.nodes()) {
-        let (name, shown) = (cluster.name(node), letters(&buffer, *area));
+        let (name, shown) = (pessimist_trace::lane_name(cluster, node), letters(&buffer, *area));
         expect(shown.contains(&squeezed(name)), format!("{name} has no name"));
         expect(shown.contains("DOWN") == has_crashed(model, node), format!("{name} is wrongly down or up"));
         let mut gauges = scene.gauges[node.index()].clone();

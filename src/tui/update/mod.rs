@@ -24,7 +24,8 @@ use crate::pane::{Inspector, Pane};
 use crate::view::{action_at, node_at};
 use crate::{input, pace, panes};
 use movement::{bookmark, go, target, travel, zoom};
-use pessimist_explain::{ChartRequest, Glyphs};
+use pessimist_explain::ChartRequest;
+use pessimist_report::diagram::{Drawing, Medium};
 use prompt::{NO_TIMES, TYPED_AT_MOST, ask, ask_why_not, in_prompt};
 use std::time::Duration;
 
@@ -386,10 +387,11 @@ fn explain(model: &mut Model) -> Result<String, String> {
     let event = model.cursor;
     model.why = None;
     let (columns, lines) = crate::model::layout::chart_size(model.size);
-    let request = ChartRequest::new(event).within(columns.into(), lines.into());
-    let glyphs = if model.show.ascii { Glyphs::Ascii } else { Glyphs::Unicode };
+    let medium = Medium { columns: columns.into(), is_ascii: model.show.ascii, has_colour: false };
     jobs::start_on_run(model, Purpose::Key, Label::new(format!("explaining {event}"), "runs"), move |session| {
-        let lines = panes::why_lines(&session.chart(request.without_steps()), glyphs);
+        let chart = session.chart(ChartRequest::new(event).without_steps());
+        let lines =
+            panes::why_lines(Drawing::from_session(session, "").tell_reason(&chart, lines.into(), medium).lines);
         jobs::finish(move |model| model.why = Some((event, lines)))
     });
     Ok(String::new())

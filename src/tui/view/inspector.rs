@@ -196,9 +196,10 @@ fn about_event(canvas: &Canvas<'_>, model: &Model, scene: &Scene, area: Rect, ro
     }
     if model.cone {
         lines.push((influence(scene), canvas.bold()));
-        let whose = if model.gauges.has_stamps() { "Pessimist's count, not the protocol's stamp: " } else { "" };
+    }
+    if model.cone && !model.gauges.has_stamps() {
         // The clock comes first, so that a small panel shows it too.
-        lines.insert(0, (format!("{whose}{}", stamps(model)), canvas.plain()));
+        lines.insert(0, (stamps(model), canvas.plain()));
         after_failures += 1;
     }
     let room = if roomy { 200 } else { BRIEF };

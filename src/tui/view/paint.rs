@@ -4,6 +4,7 @@ use crate::input::Action;
 use crate::pane::{Said, Tone};
 use crate::text::{Line, cut, cut_line};
 use crate::theme::{Role, Theme};
+use pessimist_report::diagram::cells;
 use pessimist_trace::width;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
@@ -174,39 +175,35 @@ impl<'a> Canvas<'a> {
 pub fn to_ascii(buffer: &mut Buffer) {
     for cell in &mut buffer.content {
         if !cell.symbol().is_ascii() {
-            let glyph = cell.symbol().chars().next().map_or('?', ascii);
+            let glyph =
+                cell.symbol().chars().next().map_or('?', |glyph| cells::ascii(glyph).unwrap_or_else(|| ascii(glyph)));
             cell.set_char(glyph);
         }
     }
 }
 
+/// Returns a glyph that is no sign of the diagram in ASCII.
 fn ascii(glyph: char) -> char {
     match glyph {
-        '─' | '╌' | '−' => '-',
-        '│' | '∥' => '|',
-        '┊' => ':',
-        '╭' | '╮' | '╰' | '╯' | '┬' | '├' | '┤' | '╔' | '╗' | '╝' | '╚' => '+',
-        '║' => 'H',
-        '┃' => 'I',
-        '▶' | '▷' | '↗' | '↘' | '→' | '⇒' | '›' | '»' => '>',
-        '◀' | '◁' | '↖' | '↙' | '←' | '⇐' | '‹' => '<',
+        '╌' | '−' => '-',
+        '∥' => '|',
+        '╔' | '╗' | '╝' | '╚' => '+',
+        '↗' | '↘' | '→' | '⇒' | '›' | '»' => '>',
+        '↖' | '↙' | '←' | '⇐' | '‹' => '<',
         '↑' | '▲' => '^',
         '↓' | '▼' => 'v',
-        '●' => 'O',
-        '○' | '∘' => 'o',
+        '∘' => 'o',
         '★' => '*',
         '◆' => 'C',
         '═' | '━' => '=',
-        '·' | '┄' | '⠀'..='⣿' => '.',
-        '░' | '■' => '#',
+        '·' | '⠀'..='⣿' => '.',
         '±' => '~',
         '↵' => '/',
         '✖' => 'X',
-        '✗' | '×' => 'x',
+        '✗' => 'x',
         '✓' => '+',
         '↻' => 'R',
         '⇉' => '&',
-        '…' => '~',
         '█' => '_',
         _ => '?',
     }

@@ -6,7 +6,7 @@ use super::*;
 fn said(arguments: &[&str]) -> (i32, String) {
     let output = execute(arguments);
     let text = String::from_utf8([output.stdout, output.stderr].concat()).expect("the output is UTF-8");
-    (output.status.code().unwrap(), text.split_whitespace().collect::<Vec<_>>().join(" "))
+    (output.status.code().unwrap(), pessimist_testing::on_one_line(&text))
 }
 
 /// Writes a scenario in which two nodes broadcast at the same moment, and returns its path. Each delivers its own message first.

@@ -16,7 +16,7 @@ fn story_of_copy(name: &str, changes: &[(&str, &str)], options: &[&str]) -> Stri
     let folder = Folder::new("copy");
     folder.write("copy.ron", &text);
     let (_, story) = finish(pessimist(["run", "copy.ron"]).args(options).current_dir(&folder.0));
-    story.split_whitespace().collect::<Vec<_>>().join(" ")
+    pessimist_testing::on_one_line(&story)
 }
 
 const C_SENDS: (&str, &str) = (r#"by: "c", op: Do("work")"#, r#"by: "c", op: Do("send", "a")"#);
@@ -24,7 +24,7 @@ const C_SENDS: (&str, &str) = (r#"by: "c", op: Do("work")"#, r#"by: "c", op: Do(
 #[test]
 fn a_changed_copy_asks_no_question_of_the_lesson() {
     let story = story_of_copy("order/lamport", &[C_SENDS], &[]);
-    assert!(story.contains("stamps 6") && story.contains("A changed copy of order/lamport"), "{story}");
+    assert!(story.contains("B.2 6 a local step") && story.contains("A changed copy of order/lamport"), "{story}");
     assert!(!story.contains("always mean") && !story.contains("sends no message"), "{story}");
 
     let story = story_of_copy("order/lamport", &[C_SENDS], &["--variant", "deaf"]);

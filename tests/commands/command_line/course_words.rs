@@ -29,7 +29,7 @@ fn lamport_clocks_must_detect_concurrency_only_if_the_scenario_asks() {
     let fields = r#"protocol: LamportClocks(), cluster: {"process": ["p", "q"]}, workload: [
         (at: "1ms", by: "p", op: Do("work")), (at: "2ms", by: "q", op: Do("work")), (at: "3ms", by: "q", op: Do("work"))]"#;
     let unasked = story_of("lamport", fields);
-    assert!(unasked.contains("stamps 2") && !unasked.contains("BROKEN"), "{unasked}");
+    assert!(unasked.contains(" 2 a local step") && !unasked.contains("BROKEN"), "{unasked}");
     let asked = story_of("lamport-strong", &format!("{fields}, expect: [Holds(StrongClockCondition)]"));
     assert!(asked.contains("StrongClockCondition is BROKEN"), "{asked}");
 }
@@ -50,7 +50,7 @@ fn only_raft_is_told_in_the_words_of_raft() {
 #[test]
 fn a_story_names_the_network_partition_once() {
     let story = told(&["raft/minority-partition", "--no-ask"]);
-    assert_eq!(story.matches("(A PARTITION)").count(), 1, "{story}");
+    assert_eq!(story.matches("(a partition)").count(), 1, "{story}");
 }
 
 #[test]

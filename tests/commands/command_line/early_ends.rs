@@ -19,7 +19,7 @@ const VALIDITY: &str = "expect: [Holds(BroadcastValidity)]";
 /// Runs a command, and returns its output on one line.
 fn output(folder: &Folder, status: i32, command: &str) -> String {
     let printed = folder.expect(status, &Vec::from_iter(command.split(' ')));
-    Vec::from_iter(printed.split_whitespace()).join(" ")
+    pessimist_testing::on_one_line(&printed)
 }
 
 #[test]

@@ -53,7 +53,7 @@ fn a_figure_says_that_no_event_has_the_name() {
     let svg = with_history_of("C.9");
 
     assert!(shaded(&svg).is_empty());
-    assert_has(&svg, &["has no event C.9"]);
+    assert_has(&svg, &["no event has the name C.9"]);
 }
 
 #[test]

@@ -9,7 +9,7 @@ fn output(words: &[&str], status: i32, fields: &str) -> String {
     let cluster = r#"cluster: {"replica": ["n1", "n2", "n3"]}"#;
     folder.write("it.ron", &format!(r#"Scenario(title: "t", protocol: Raft(), {cluster}, {fields})"#));
     let printed = folder.expect(status, &[&words[..1], &["it.ron"], &words[1..]].concat());
-    Vec::from_iter(printed.split_whitespace()).join(" ")
+    pessimist_testing::on_one_line(&printed)
 }
 
 /// Returns the story of two faults: one from 400 ms on, and one from 500 ms to 600 ms.
@@ -83,17 +83,19 @@ fn a_fault_after_the_end_is_named() {
 
 /// Returns the output of a command on one line, without the lanes of its chart.
 fn flat(arguments: &[&str]) -> String {
-    Vec::from_iter(stdout(arguments).replace('|', " ").split_whitespace()).join(" ")
+    pessimist_testing::on_one_line(&stdout(arguments))
 }
 
 #[test]
 fn the_network_is_called_repaired_only_if_no_link_has_a_fault() {
+    let narrated =
+        |faults: &str| output(&["run", "--verbose", "--narrate"], 0, &format!(r#"faults: [{faults}], until: "1s""#));
     let loss = r#"(at: "500ms", lasting: "200ms", do: Loss(OutOf("n3"), 0.3))"#;
-    assert_has(&story(loss), &["THE NETWORK IS REPAIRED"]);
+    assert_has(&narrated(loss), &["The network is repaired"]);
 
     for other in [r#"Isolate("n3")"#, r#"Hold(Into("n1"))"#, r#"Lag(Into("n1"), "2ms")"#] {
-        let told = story(&format!(r#"(at: "300ms", do: {other}), {loss}"#));
-        assert_has(&told, &["A REPAIR, BUT THE NETWORK STILL HAS A FAULT"]);
+        let told = narrated(&format!(r#"(at: "300ms", do: {other}), {loss}"#));
+        assert_has(&told, &["repair, but the network still has a fault"]);
     }
 }
 
@@ -143,8 +145,8 @@ fn a_read_does_not_fail_because_it_was_not_logged() {
 
 #[test]
 fn a_leap_second_is_named_by_its_step() {
-    assert_has(&flat(&["run", "time/leap-second"]), &["n1's clock STEPS back by 1 s [fault 1]"]);
-    assert_has(&flat(&["run", "time/negative-time"]), &["resolver's clock STEPS back by 1 s [fault 1]"]);
+    assert_has(&flat(&["run", "time/leap-second"]), &["n1's clock STEPS back by 1 s. [fault 1]"]);
+    assert_has(&flat(&["run", "time/negative-time"]), &["resolver's clock STEPS back by 1 s. [fault 1]"]);
 }
 
 #[test]
@@ -164,8 +166,9 @@ fn of_two_errors_of_a_clock_the_needed_one_is_named() {
     );
 
     let told = folder.expect(1, &["run", "it.ron"]);
-    let (_, chart) = told.split_once("WHY").unwrap();
-    assert!(chart.contains("n1's clock runs FAST by 100 %") && !chart.contains("ahead"), "{chart}");
+    let told = pessimist_testing::on_one_line(&told);
+    assert_has(&told, &["n1's clock runs FAST by 100 %, from the start. [fault 1]", "n1's clock is 1 ms ahead."]);
+    assert!(told.matches("[fault").count() == 1 && told.matches("FAST").count() == 1, "{told}");
 }
 
 #[test]

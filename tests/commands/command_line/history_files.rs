@@ -7,7 +7,7 @@ const STALE: &str = "0 :invoke :write 1\n0 :ok :write 1\n1 :invoke :read nil\n1 
 
 fn checked(path: &str, options: &str) -> String {
     let printed = golden(&["check-history", path].into_iter().chain(options.split(' ')).collect::<Vec<_>>());
-    printed.split_whitespace().collect::<Vec<_>>().join(" ")
+    pessimist_testing::on_one_line(&printed)
 }
 
 fn assert_says(printed: &str, parts: &[&str]) {

@@ -194,8 +194,7 @@ fn the_result_of_a_search_is_an_ordinary_scenario() {
         assert_eq!(exit(&["run", found]), 0, "{story}");
         assert_eq!(exit(&["run", found, "--format", "jsonl", "--out", trace]), 0);
         assert_eq!(exit(&["replay", trace]), 0);
-        let broken = story.lines().find_map(|line| line.strip_prefix("BROKEN  ")?.split(" at ").nth(1));
-        let event = broken.and_then(|rest| rest.split([':', ' ']).next()).expect("the event is named");
+        let event = story.lines().find_map(|line| Some(line.split_once(" --at ")?.1)).expect("the event is named");
         assert!(stdout(&["why", found, event]).contains(event), "{story}");
     }
     let others = ["time/search-lease", "replication/search-quorum", "raft/search-forgotten-vote"];

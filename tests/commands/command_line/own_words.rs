@@ -9,7 +9,7 @@ const LESSON: &str = "Silence means unknown.";
 pub(super) fn told(arguments: &[&str]) -> String {
     let output = execute(&[&["run"], arguments].concat());
     let text = String::from_utf8_lossy(&output.stdout) + String::from_utf8_lossy(&output.stderr);
-    text.split_whitespace().collect::<Vec<_>>().join(" ")
+    pessimist_testing::on_one_line(&text)
 }
 
 /// Returns the data that the page of a run plays.
@@ -38,7 +38,10 @@ fn terminal_speech_page_and_reasons_use_the_words() {
             assert!(story.contains(words), "{words}: {story}");
         }
     }
-    assert!(stdout(&["why", "log/charged-twice", "e96"]).contains("the bank charges the card for order 1"));
+    assert!(
+        pessimist_testing::on_one_line(&stdout(&["why", "log/charged-twice", "e96"]))
+            .contains("The bank charges the card for order 1")
+    );
 }
 
 #[test]
@@ -71,7 +74,10 @@ fn an_explanation_is_left_out_if_the_run_ends_otherwise_than_its_author_expects(
 fn a_variant_replaces_single_entries() {
     let fields = r#"words: (nodes: {"s": "the shop", "c": "Cy"}), variants: {"v": (words: (nodes: {"c": "Cleo"}))}"#;
     let story = told_with("entries", fields, &["--variant", "v"]);
-    assert!(story.contains("The shop receives Request from Cleo") && !story.contains("note:"), "{story}");
+    assert!(
+        story.contains("Cleo asks to append") && story.contains("The shop ") && !story.contains("note:"),
+        "{story}"
+    );
 }
 
 #[test]
@@ -79,7 +85,7 @@ fn the_introduction_explains_each_name_that_is_not_a_word_of_its_noun() {
     let story = |nodes| told_with("legend", &format!(r#"intro: "Hi.", words: (nodes: {{{nodes}}})"#), &[]);
     let told = story(r#""s": "Ann's shop", "c": "the customer""#);
     assert!(told.contains("Hi. Here s is Ann's shop and c is the customer."), "{told}");
-    assert!(story(r#""s": "the shop S", "c": "C's phone""#).contains("Hi. Times"));
+    assert!(story(r#""s": "the shop S", "c": "C's phone""#).contains("Hi. event"));
 }
 
 #[test]
@@ -136,7 +142,7 @@ fn two_leaders_are_red_if_the_scenario_forbids_them() {
     for claim in ["Holds(SinglePrimary)", "Not(Violated(SinglePrimary))"] {
         std::fs::write(&path, text.replace(" Plot(Violated(SinglePrimary)),", &format!(" {claim},"))).unwrap();
         let story = told(&[path.to_str().unwrap()]);
-        assert!(story.contains("! The property SinglePrimary is BROKEN"), "{claim}: {story}");
+        assert!(story.contains("The property SinglePrimary is BROKEN"), "{claim}: {story}");
     }
 }
 

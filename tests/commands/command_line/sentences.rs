@@ -6,13 +6,13 @@ use pessimist_testing::{Folder, assert_has};
 fn output(status: i32, command: &str) -> String {
     let folder = Folder::new(&format!("sentences {}", pessimist::node::digest(&command)));
     let printed = folder.expect(status, &Vec::from_iter(command.split(' ')));
-    Vec::from_iter(printed.split_whitespace()).join(" ")
+    pessimist_testing::on_one_line(&printed)
 }
 
 #[test]
 fn a_withheld_explanation_is_not_mentioned() {
     let story = output(1, "run raft/nemesis --variant vote-not-persisted --seed 8");
-    assert_has(&story, &["ANSWERS To see how often it happens", "--variant vote-not-persisted VERDICTS"]);
+    assert_has(&story, &["The answer is: ", " of 50 runs. VERDICTS"]);
     assert!(!story.contains("explanation"), "{story}");
 }
 

@@ -178,7 +178,7 @@ fn servers_have_a_replica_group_all_or_none() {
     check(&west, "SinglePrimary", 0, &["in each replica group, never two leaders at once"]);
     // A group of its own still leaves out a node without data.
     let apart = log("groups.log", &[r#"1 a BecameLeader "term":1"#, r#"2 m Started "replica_group":"monitor""#]);
-    check(&apart, "ElectionSafety", 0, &["ElectionSafety: one leader per term (a in 1) 3 events"]);
+    check(&apart, "ElectionSafety", 0, &["ElectionSafety: one leader per term (a in 1) NEXT"]);
 }
 
 #[test]

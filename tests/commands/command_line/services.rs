@@ -23,7 +23,7 @@ pub fn write_bytes(name: &str, bytes: &[u8]) -> String {
 pub fn outcome(arguments: &[&str]) -> (i32, String) {
     let output = execute(arguments);
     let text = String::from_utf8([output.stdout, output.stderr].concat()).expect("the output is UTF-8");
-    (output.status.code().expect("it exits by itself"), text.split_whitespace().collect::<Vec<_>>().join(" "))
+    (output.status.code().expect("it exits by itself"), pessimist_testing::on_one_line(&text))
 }
 
 /// Writes a log from lines such as `0.5 n1 Sent "id":1,"to":"n2"`, with seconds after noon.

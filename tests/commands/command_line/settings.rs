@@ -12,7 +12,7 @@ fn output(line: &str) -> (i32, String) {
 
 /// Returns the output on one line, so that no assertion depends on where it is wrapped.
 fn unwrapped(line: &str) -> String {
-    output(line).1.split_whitespace().collect::<Vec<_>>().join(" ")
+    pessimist_testing::on_one_line(&output(line).1)
 }
 
 fn digest(story: &str) -> &str {
@@ -250,7 +250,7 @@ fn each_lesson_takes_each_option_and_no_correct_protocol_is_called_broken_within
 
     let complaint = |(name, option): &(&str, &str)| {
         let (status, text) = output(&format!("run {name} {option}"));
-        let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
+        let text = pessimist_testing::on_one_line(&text);
         let is_fine = match status {
             2 => text.starts_with(&format!("error: {option}")),
             1 if !text.contains("BROKEN") => text.contains("NOT JUDGED"),

@@ -4,7 +4,7 @@ use super::{recorded, stdout};
 
 /// Returns a story on one line.
 fn story(arguments: &[&str]) -> String {
-    stdout(&[&["run"], arguments].concat()).split_whitespace().collect::<Vec<_>>().join(" ")
+    pessimist_testing::on_one_line(&stdout(&[&["run"], arguments].concat()))
 }
 
 #[track_caller]
@@ -15,13 +15,13 @@ fn check(arguments: &[&str], present: &str, absent: &str) {
 
 #[test]
 fn a_write_before_the_first_election_is_only_counted() {
-    check(&["raft/leader-crash"], "1 request got no answer", "gives up on x=1:");
+    check(&["raft/leader-crash"], "5 unknown", "gives up on x=1:");
     check(&["raft/leader-crash", "--verbose"], "gives up on x=1:", "timer Heartbeat fired");
 }
 
 #[test]
 fn lines_about_the_end_follow_the_last_event() {
-    check(&["order/voting-sets"], "e32 p1 has no answer", "UNKNOWN. 0.");
+    check(&["order/voting-sets"], "p3's request. p1 has no answer", "UNKNOWN. 0.");
 }
 
 #[test]
@@ -43,7 +43,7 @@ fn a_shortened_story_keeps_a_late_note_of_another_kind() {
     );
 
     let story = story(&[&recorded("all-detect.ron", &text)]);
-    assert!(story.contains("(--verbose)") && story.contains("declares a deadlock"), "{story}");
+    assert!(story.contains("(--verbose has more)") && story.contains("declares a deadlock"), "{story}");
 
     let expecting = text.replace("until:", r#"expect: [Noted("deadlock")], until:"#);
     let story = self::story(&[&recorded("all-detect-expected.ron", &expecting)]);
@@ -70,7 +70,11 @@ fn a_second_leader_is_not_called_late() {
 #[test]
 fn a_heading_says_if_links_stay_cut() {
     let cuts = ["--but", "isolate n2 at 300ms", "--but", "isolate n3 at 300ms for 400ms"];
-    check(&[&["raft/leader-crash", "--verbose"], &cuts[..]].concat(), "SOME LINKS STAY CUT", "THE CUT IS REPAIRED");
+    check(
+        &[&["raft/leader-crash", "--verbose", "--narrate"], &cuts[..]].concat(),
+        "some links stay cut",
+        "The cut is repaired",
+    );
 }
 
 #[test]
@@ -84,10 +88,10 @@ fn commands_and_broadcasts_are_not_taken_for_writes() {
 #[test]
 fn a_restart_is_not_told_as_a_second_vote_or_change() {
     let bank = ["transactions/in-doubt", "--but", "crash south at 90ms for 30ms"];
-    check(&bank, "rule 6, Restart: the bank South is still prepared", "0.120 The bank South votes yes");
+    check(&bank, "rule 6, Restart: the bank South is still prepared", "restarts. The bank South votes yes");
 
     let phone = ["local-first/three-days", "--verbose", "--but", "crash phone at 300ms for 10ms"];
-    check(&phone, "0.310 The phone still has photo", "0.310 The phone takes in");
+    check(&phone, "restarts. The phone still has photo", "restarts. The phone takes in");
 }
 
 #[test]
@@ -113,6 +117,6 @@ fn a_timer_without_effects_is_no_reason_for_a_longer_run() {
 
 #[test]
 fn the_reason_for_a_read_shows_where_a_write_was_dropped() {
-    let reason = stdout(&["why", "log/late-event", "e179"]);
+    let reason = pessimist_testing::on_one_line(&stdout(&["why", "log/late-event", "e179"]));
     assert!(reason.contains("drops Ann's ride"), "{reason}");
 }

@@ -219,8 +219,10 @@ fn the_result_of_a_hunt_can_be_run() {
     assert_eq!(code, Some(0), "{story}");
     let what = text.lines().find(|line| line.starts_with("BROKEN  ")).expect("the shrunk run is explained");
     // A story wraps long lines, so compare the words only.
-    let plain = |text: &str| text.split_whitespace().collect::<Vec<_>>().join(" ");
-    assert!(plain(&story).contains(&plain(what)), "{what}: {story}");
+    let plain = |text: &str| pessimist_testing::on_one_line(text);
+    let (place, headline) = what.split_once(": ").expect("it has a headline");
+    let event = place.rsplit(' ').next().unwrap();
+    pessimist_testing::assert_has(&plain(&story), &[&plain(headline), &format!(" at {event} ")]);
 }
 
 fn has(program: &str) -> bool {

@@ -9,7 +9,7 @@ fn output(words: &[&str], status: i32, fields: &str) -> String {
     folder.write("it.ron", &format!(r#"Scenario(title: "t", protocol: Raft(), {cluster}, until: "1s", {fields})"#));
 
     let printed = folder.expect(status, &[&words[..1], &["it.ron"], &words[1..]].concat());
-    Vec::from_iter(printed.split_whitespace()).join(" ")
+    pessimist_testing::on_one_line(&printed)
 }
 
 #[test]

@@ -5,7 +5,7 @@ use pessimist_testing::{Folder, assert_has};
 /// Runs a command in a folder, and returns its output and its errors on one line.
 fn output(folder: &Folder, words: &[&str]) -> String {
     let (_, text) = pessimist_testing::finish(&mut folder.command(words));
-    text.split_whitespace().collect::<Vec<_>>().join(" ")
+    pessimist_testing::on_one_line(&text)
 }
 
 #[test]

@@ -236,18 +236,10 @@ fn with_scenario(arguments: &[&str], name: &str, scenario: &str, event: &[&str])
 
 /// Returns the event that a chart is about, and the caption of each row.
 fn reason(text: &str) -> Option<(&str, Vec<String>)> {
-    let mut lines = text.lines().skip_while(|line| !line.starts_with("WHY e"));
-    let event = lines.next()?.split(' ').nth(1)?;
-    let mut rows: Vec<String> = Vec::new();
-    for line in lines.take_while(|line| line.starts_with("  ")) {
-        let words = line.rsplit("  ").next()?;
-        if line.starts_with("  e") {
-            rows.push(words.to_owned());
-        } else if let Some(row) = rows.last_mut() {
-            *row += &format!(" {words}");
-        }
-    }
-    Some((event, rows))
+    let event = text.lines().find_map(|line| Some(line.split_once(" --at ")?.1))?;
+    let passages = pessimist_testing::diagram::passages(&text.lines().collect::<Vec<_>>());
+    let rows = passages.into_iter().filter(|passage| passage.head.is_some());
+    Some((event, rows.map(|passage| passage.text).collect()))
 }
 
 fn faults(rows: &[String]) -> Vec<&String> {
@@ -255,7 +247,7 @@ fn faults(rows: &[String]) -> Vec<&String> {
 }
 
 fn is_first_fault(rows: &[String], words: &str) -> bool {
-    faults(rows).first().is_some_and(|row| row.contains(words))
+    faults(rows).first().is_some_and(|row| row.to_lowercase().contains(&words.to_lowercase()))
 }
 
 #[test]
@@ -275,7 +267,8 @@ fn the_first_fault_in_the_explanation_of_a_violation_is_the_one_that_caused_it()
             wrong.push(format!("{property}, {amiss}: no reason\n{run}"));
             continue;
         };
-        if !is_first_fault(&lines, words) {
+        // In a story, the end of a fault has its own row.
+        if !is_first_fault(&lines, words.split(", until").next().unwrap()) {
             wrong.push(format!("{property}, {amiss}: {words:?} is not the first fault\n{}", lines.join("\n")));
         }
         let innocent = amiss.matches("at: ").count() > 1 && index >= BROKEN.len() - 3;

@@ -152,13 +152,13 @@ fn the_answer_is_explained() {
     assert_has(&concurrent, &["e3 and e13 are CONCURRENT", "e3   0  0  2", "e13  7  2  0", "protocol's own stamps"]);
 
     let before = why(VECTOR, &["e15", "e6"]);
-    assert_has(&before, &["e6 HAPPENED BEFORE e15", "chain of 1 message", "CHAIN", "o-->|"]);
+    assert_has(&before, &["e6 HAPPENED BEFORE e15", "chain of 1 message", "CHAIN", "o-->O"]);
     assert_eq!(before, why(VECTOR, &["e6", "e15"]));
 
-    assert_has(&why(VECTOR, &["e6", "e9"]), &["Both are events of a"]);
+    assert_has(&why(VECTOR, &["e6", "e9"]), &["Both are events of A"]);
     assert_has(&why(VECTOR, &["e6", "e6"]), &["THE SAME event"]);
     assert_has(&why(LOSSY, &["e5", "e40"]), &["e5 is an event of the network"]);
-    assert_has(&why(VECTOR, &["e3", "e13", "--narrate"]), &["The clock of e3 has 0 for a, 0 for b, 2 for c."]);
+    assert_has(&why(VECTOR, &["e3", "e13", "--narrate"]), &["The clock of e3 has 0 for A, 0 for B, 2 for C."]);
 }
 
 #[test]

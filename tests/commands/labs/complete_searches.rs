@@ -17,7 +17,7 @@ fn folder(name: &str, body: &str, fields: &str) -> Folder {
 /// Runs a command with the protocol, and returns its output on one line.
 fn output(folder: &Folder, status: i32, command: &str) -> String {
     let words: Vec<&str> = command.split(' ').chain(["--program", "p"]).collect();
-    folder.expect(status, &words).split_whitespace().collect::<Vec<_>>().join(" ")
+    pessimist_testing::on_one_line(&folder.expect(status, &words))
 }
 
 const OWN_VOTE: &str = r#"

@@ -16,13 +16,13 @@ fn bank(test: &str, language: Language) -> Folder {
 #[track_caller]
 fn says(folder: &Folder, status: i32, line: &str, parts: &[&str]) {
     let printed = folder.expect(status, &Vec::from_iter(line.split(' ').chain(["--program", "."])));
-    assert_has(&Vec::from_iter(printed.split_whitespace()).join(" "), parts);
+    assert_has(&pessimist_testing::on_one_line(&printed), parts);
 }
 
 /// `mistake` changes the function so that it raises an error.
 fn a_function_is_judged(language: Language, mistake: (&str, &str)) {
     let (folder, main) = (bank("judged", language), language.main_file());
-    says(&folder, 1, "run it.ron", &["the total is 21", "ben gets Coin", "FALSE"]);
+    says(&folder, 1, "run it.ron", &["the total is 21", "Coin amount 1 balance 12", "FALSE"]);
     says(&folder, 1, "explore it.ron --test kept.ron", &["money_is_conserved"]);
     says(&folder, 1, "run kept.ron", &["the total is 21"]);
 
@@ -287,5 +287,5 @@ fn handlers_that_never_run_or_never_return_are_named() {
     says(&folder, 1, "run it.ron --format html", &["view it.ron --seed 0 --program ."]);
 
     folder.change("main.py", "def on_Coin", "async def on_Coin");
-    says(&folder, 1, "run it.ron", &["on_Coin must return at once", "WHY e"]);
+    says(&folder, 1, "run it.ron", &["on_Coin must return at once", "[the code FAILS"]);
 }

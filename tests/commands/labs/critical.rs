@@ -38,9 +38,7 @@ fn the_critical_step_is_the_old_answer_and_not_the_write_before_it() {
     let folder = with_program("critical", PROGRAM, SCENARIO);
     let printed = expect(&folder, 1, "run it.ron").replace("| ", "");
     let (before, _) = printed.split_once("[the CRITICAL step]").unwrap();
-    let (_, row) = before.rsplit_once("master gets").unwrap();
-
-    assert_has(row, &["Ack", "pending: true -> false"]);
+    assert!(before.ends_with("Ack not pending "), "{printed}");
     assert_has(&printed, &["the point of no return: 6 calm ends (the run goes on without new faults"]);
 }
 
@@ -73,13 +71,13 @@ fn a_mistake_that_needs_no_fault_is_found_without_the_later_requests() {
 #[test]
 fn the_explanation_of_a_published_hang_has_the_step_with_the_mistake() {
     let mistakes = [
-        ("maekawa-deadlock", "n4 gets Request (stamp: 1); queue[0]: [1 n2] | | | | [the CRITICAL step]"),
-        ("elastic-resync", "n2 gets Routing (members: [n2 n3], term: 2); members: | | | | | [n1 n2 n3] -> [n2 n3]"),
+        ("maekawa-deadlock", "n4 receives Request from n2. The message has to wait. [the CRITICAL step]"),
+        ("elastic-resync", "n2 gets Routing (members: [n2 n3], term: 2); members: [n1 n2 n3] -> [n2 n3]"),
     ];
     for (name, mistake) in mistakes {
         let folder = published("critical", name);
         folder.write("known.ron", &read(&format!("tests/published/{name}-known.ron")));
-        assert_has(expect(&folder, 1, "run known.ron").split_once("WHY e").unwrap().1, &[mistake]);
+        assert_has(&expect(&folder, 1, "run known.ron"), &[mistake]);
     }
 }
 

@@ -16,7 +16,7 @@ fn with_mistake(name: &str, assignment: &str, changes: &[(&str, &str)]) -> Folde
 
 /// Returns the output of a failing test in one line.
 fn failure(folder: &Folder, test: &str) -> String {
-    folder.expect(1, &["test", "lab", "--only", test]).split_whitespace().collect::<Vec<_>>().join(" ")
+    pessimist_testing::on_one_line(&folder.expect(1, &["test", "lab", "--only", test]))
 }
 
 /// Returns the first group of each match.
@@ -36,7 +36,8 @@ fn the_first_needless_election_is_drawn() {
     let folder = with_mistake("leader times out", "raft-a", &changes);
     let printed = failure(&folder, "first");
     assert_has(&printed, &["repeated", "timer Election, candidate in term 2"]);
-    assert_eq!(captures(&printed, r"#.*?LEADS term (\d+)"), ["2"]);
+    let drawn = folder.expect(1, &["test", "lab", "--only", "first"]);
+    assert_eq!(captures(&drawn, r"#.*?LEADS term (\d+)"), ["2"]);
 
     // The story names the timer only if the candidacy does not wait for the disk.
     folder.change("lab/main.py", "self.sync()", "pass");
@@ -55,12 +56,12 @@ fn unsynced_writes_are_named_and_causes_precede_their_event() {
     let seed = captures(&printed, r"--seed (\d+) --at")[0];
     let event = captures(&printed, r"--seed \d+ --at (e\d+)")[0];
     let story = folder.expect(1, &["run", "lab/scenarios/restart.ron", "--seed", seed, "--program", "lab"]);
-    assert_has(&story, &["that no sync had made durable"]);
-    let voters = captures(&story, r"(?m)^  (n\d) (?:is in both majorities|voted twice)");
+    assert_has(&pessimist_testing::on_one_line(&story), &["that no sync had made durable"]);
+    let voters = captures(&story, r"(?m)^ +(n\d) (?:is in both majorities|voted twice)");
     assert!((1..voters.len()).all(|index| !voters[..index].contains(&voters[index])), "{story}");
 
     let why = folder.expect(0, &["why", "lab/scenarios/restart.ron", "--seed", seed, event, "--program", "lab"]);
-    assert_eq!(captures(&why, r"(?m)^  (e\d+) ").last(), Some(&event), "{why}");
+    assert_eq!(captures(&why, r"(?m)^ *(e\d+) ").last(), Some(&event), "{why}");
 }
 
 #[test]
@@ -147,7 +148,7 @@ fn the_short_run_of_a_lease_has_the_mistake_and_the_correct_lock_passes_it() {
     folder.write("scenarios/mine.ron", &scenario);
     folder.change("main.py", "if token == self.token:", "if self.taken:");
     let printed = folder.expect(1, &["test", "--only", "own seed"]);
-    assert_has(&printed, &["The same failure in", "lock gets Unlock"]);
+    assert_has(&printed, &["The same failure in", "Unlock token 1"]);
 
     let short_run = ["run", ".pessimist/mine-1.ron", "--program", "main.py"];
     assert_has(&folder.expect(1, &short_run), &["BROKEN"]);

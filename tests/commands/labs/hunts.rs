@@ -54,7 +54,7 @@ pub fn published(test: &str, name: &str) -> Folder {
 #[track_caller]
 pub fn expect(folder: &Folder, status: i32, line: &str) -> String {
     let printed = folder.expect(status, &Vec::from_iter(line.split(' ').chain(["--program", "main.py"])));
-    Vec::from_iter(printed.split_whitespace()).join(" ")
+    pessimist_testing::on_one_line(&printed)
 }
 
 #[test]
@@ -120,7 +120,7 @@ fn liveness_fails_only_after_a_calm_end() {
     let folder = with_program("calm", PROGRAM, &scenario(LIVENESS));
     expect(&folder, 0, "hunt it.ron --runs 2000");
     let printed = expect(&folder, 1, "hunt it.ron --variant once --out found.ron");
-    assert_has(&printed, &["FOUND BROKEN Eventually", "DROPS the message Hello"]);
+    assert_has(&printed, &["FOUND BROKEN Eventually", "Hello from a to b is lost [fault 1]"]);
 
     folder.change("main.py", r#"self.settings["repeats"]"#, "True");
     let fixed = expect(&folder, 1, "run found.ron");
@@ -342,17 +342,17 @@ fn the_guide_shows_what_its_commands_print() {
 #[test]
 fn the_chart_of_a_published_bug_has_the_step_with_the_mistake() {
     let mistakes = [
-        ("craq-versions", "n1 gets Ack (version: 2); versions.1 is removed"),
-        ("paxos-promise", "a3 gets Accept (ballot: 1); vote[0]: 2 -> 1"),
-        ("read-index", "n2 gets Get"),
+        ("craq-versions", "[versions.1 is removed]"),
+        ("paxos-promise", "[vote[0]: 2 -> 1]"),
+        ("read-index", "Get key x reads.1 [n2]"),
         ("termination", "announced: false -> true"),
-        ("three-phase", "timer enough fires"),
-        ("zab-epoch", "n3 gets NewLeader (epoch: 2"),
+        ("three-phase", "timer enough"),
+        ("zab-epoch", "NewLeader epoch 2"),
     ];
     for (name, mistake) in mistakes {
         let folder = published("chart", name);
         folder.write("known.ron", &read(&format!("tests/published/{name}-known.ron")));
-        assert_has(expect(&folder, 1, "run known.ron").split_once("WHY e").unwrap().1, &[mistake]);
+        assert_has(&expect(&folder, 1, "run known.ron"), &[mistake]);
     }
 }
 

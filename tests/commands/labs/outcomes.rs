@@ -155,7 +155,7 @@ const COUNTS: [&str; 4] = [
 fn output(folder: &Folder, status: i32, words: &[&str]) -> String {
     let (found, text) = finish(folder.command(words).args(["--program", "lab"]));
     assert_eq!(found, status, "{words:?}: {}\n{text}", folder.read("it.ron"));
-    Vec::from_iter(text.split_whitespace()).join(" ")
+    pessimist_testing::on_one_line(&text)
 }
 
 fn check(folder: &Folder, row: &Row) {

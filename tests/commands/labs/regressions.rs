@@ -29,7 +29,7 @@ const TWO_CALLS: &str = r#"Scenario(title: "t", protocol: Permits(), cluster: {"
 #[test]
 #[ignore = "slow"]
 fn a_deadlock_is_found_and_kept() {
-    for (command, unanswered) in [("hunt", "b receives Ask from a, and sends nothing"), ("explore", "gets Ask")] {
+    for (command, unanswered) in [("hunt", "b receives Ask from a, and sends nothing"), ("explore", " 0.003 Ask")] {
         let folder = with_program("deadlock", PERMITS, TWO_CALLS);
         expect(&folder, 0, "run it.ron");
         assert_has(&expect(&folder, 1, &format!("{command} it.ron --test kept.ron")), &["WHY e", unanswered]);
@@ -104,7 +104,7 @@ fn a_test_hunts_again_after_its_events_are_renamed() {
         let printed = expect(&folder, 1, &format!("run {file}"));
         assert_has(&printed, &["a new hunt finds a failure", &format!("hunt {file} --runs 1000")]);
     }
-    assert_has(&expect(&folder, 1, "hunt hunted.ron --runs 1000"), &["ann's timer start"]);
+    assert_has(&expect(&folder, 1, "hunt hunted.ron --runs 1000"), &["timer start"]);
 
     folder.write("scenarios/kept.ron", &folder.read("hunted.ron"));
     assert_has(&expect(&folder, 1, "test"), &["FAILED", "a new hunt has found this one"]);

@@ -35,7 +35,7 @@ fn replay_all(folder: &Folder) -> Vec<[String; 3]> {
         let mut shell = Command::new("sh");
         shell.args(["-c", &script]).arg(pessimist_testing::program()).current_dir(folder.0.join("marks"));
         let (_, output) = finish(shell.env("PATH", python::path_variable()));
-        Some([pair[0].to_owned(), pair[1].to_owned(), output.split_whitespace().collect::<Vec<_>>().join(" ")])
+        Some([pair[0].to_owned(), pair[1].to_owned(), pessimist_testing::on_one_line(&output)])
     };
     lines.windows(2).filter_map(replay).collect()
 }

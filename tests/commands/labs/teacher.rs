@@ -113,7 +113,7 @@ fn a_field_of_one_node_needs_no_quantifier_beside_own_operations() {
     let folder = Folder::with_lab("field or key", "chord");
     folder.change("lab/scenarios/crash.ron", "expect: [", "expect: [Always(\"n8.successor = n21\"), ");
     let output = folder.command(&["run", "lab/scenarios/crash.ron", "--program", "lab"]).output().unwrap();
-    let printed = String::from_utf8_lossy(&output.stdout).split_whitespace().collect::<Vec<_>>().join(" ");
+    let printed = pessimist_testing::on_one_line(&String::from_utf8_lossy(&output.stdout));
     assert_has(&printed, &["held n8.successor = n21 from"]);
 }
 

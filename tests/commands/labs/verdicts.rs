@@ -72,7 +72,7 @@ fn with_program(name: &str) -> Folder {
 fn ask(folder: &Folder, line: &str) -> (i32, String) {
     let output = folder.command(&Vec::from_iter(line.split(' '))).args(["--program", "lab"]).output().unwrap();
     let text = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
-    (output.status.code().unwrap(), Vec::from_iter(text.split_whitespace()).join(" "))
+    (output.status.code().unwrap(), pessimist_testing::on_one_line(&text))
 }
 
 #[track_caller]

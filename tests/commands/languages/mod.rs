@@ -202,7 +202,7 @@ fn transactions_are_checked() {
     let opened = read("tests/languages/transactions.py").replace("= {}, {}", r#"= {"x": [50], "y": [50]}, {}"#);
     let program = write(&folder, "store.py", &opened);
     let (status, story) = execute(&["run", &scenario, "--program", &program]);
-    let story = story.split_whitespace().collect::<Vec<_>>().join(" ");
+    let story = pessimist_testing::on_one_line(&story);
     assert!(status == 0 && story.contains("if x and y began with [50]"), "{story}");
     let (status, story) = execute(&["run", &scenario, "--variant", "two-servers", "--program", &program]);
     assert!(status == 1 && story.contains("write skew"), "{story}");

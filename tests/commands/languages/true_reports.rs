@@ -28,7 +28,7 @@ fn story(name: &str, program: &str, scenario: &str) -> String {
     let folder = folder(name);
     let program = write(&folder, "main.py", program);
     let (_, text) = execute(&["run", &write(&folder, "run.ron", scenario), "--program", &program]);
-    text.split_whitespace().collect::<Vec<_>>().join(" ")
+    pessimist_testing::on_one_line(&text)
 }
 
 #[test]

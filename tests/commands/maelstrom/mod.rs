@@ -52,7 +52,7 @@ impl Commands for Folder {
         command.env("TMPDIR", self.0.join("tmp")).env_remove("PYTHONUNBUFFERED").envs(variables.iter().copied());
         let text = printed(status, &mut command);
         assert_eq!(fs::read_dir(self.0.join("tmp")).unwrap().count(), 0, "{words}");
-        text.split_whitespace().collect::<Vec<_>>().join(" ")
+        pessimist_testing::on_one_line(&text)
     }
 }
 
@@ -161,7 +161,7 @@ fn a_run_in_real_time_is_recorded_and_explained() {
     assert!(!text.contains("digest") && !text.contains("--bin"), "{text}");
     let trace = "store/unique-ids/trace.jsonl";
     let event = text.split_once("UniqueIds at ").unwrap().1.split_once(':').unwrap().0;
-    assert_has(&folder.run(0, &format!("why {trace} {event}")), &["gets generate"]);
+    assert_has(&folder.run(0, &format!("why {trace} {event}")), &["generate msg id"]);
     assert_has(&folder.run(1, &format!("run {trace} --format svg")), &["<svg", "generate_ok"]);
     assert_has(&folder.run(2, &format!("shrink {trace}")), &["it ran in real time"]);
     assert_has(&folder.test(2, "-w echo --bin echo.py --real-time --nemesis clock"), &["clock needs virtual time"]);

@@ -15,14 +15,9 @@ const LATE_ACCEPT: &str = r#"Scenario(
   until: "50ms",
 )"#;
 
-/// Runs a command, and returns its output without line breaks and event numbers.
+/// Runs a command, and returns its output on one line.
 fn output(folder: &Folder, status: i32, words: &[&str]) -> String {
-    let is_number = |word: &str| word.strip_prefix('e').is_some_and(|digits| digits.parse::<u32>().is_ok());
-    let text = folder.expect(status, words);
-    let lines = text
-        .lines()
-        .map(|line| line.rsplit_once("  ").filter(|end| is_number(end.1.trim())).map_or(line, |end| end.0));
-    lines.flat_map(str::split_whitespace).collect::<Vec<_>>().join(" ")
+    pessimist_testing::on_one_line(&folder.expect(status, words))
 }
 
 fn with_show(status: i32, show: &str, options: &[&str]) -> String {
@@ -93,7 +88,7 @@ fn a_lesson_tells_its_central_step_and_names_its_chapter_once() {
         &story,
         &["Rule 3, Pick: Ben must propose Kim, because the acceptor north reports the highest vote, in 1.1."],
     );
-    assert_eq!(story.matches("In the book: lesson 14, Paxos: the last seat").count(), 1);
+    assert_eq!(story.matches("In the book: lesson 14").count(), 1);
 }
 
 #[test]

@@ -1,15 +1,16 @@
-//! Checks that the chain under WHY contains the events that decide a violation, in the order of time.
+//! Checks that the diagrams of `run` and `why` show the events that decide a violation.
 //!
-//! The test reads only the event numbers that the program prints. For each promise it states, from the promise's definition and with
+//! The test reads only the events of their rows. For each promise it states, from the promise's definition and with
 //! its own search of the trace, which events a reader needs. It uses none of the code that explains.
 
 use super::{MUTANTS, all, is_mutant, open, read, text_of};
+use crate::why::pictures::story;
 use pessimist::check::{Property, Violation};
 use pessimist::node::{Datum, EventId, Fact, Fault, NodeId, Op, OperationId, Outcome, Rights};
 use pessimist_explain::{ChartRequest, sorted_distinct};
-use pessimist_report::shown_violations;
-use pessimist_scenario::Session;
-use pessimist_testing::pessimist;
+use pessimist_report::diagram::{Drawing, Medium, REASON_LINES, Told};
+use pessimist_report::{questions, shown_violations};
+use pessimist_scenario::RecordedRun;
 use pessimist_trace::{EventKind, Trace};
 use rayon::prelude::*;
 
@@ -305,43 +306,18 @@ impl Chain<'_> {
     }
 }
 
-/// Runs the program. Returns its output, and the events under the heading `WHY` of an event if it has one.
-fn printed(arguments: &[&str], variant: Option<&str>, seed: u64, at: EventId) -> (String, Option<Vec<EventId>>) {
-    let mut command = pessimist(arguments);
-    command.args(["--seed", &seed.to_string()]);
-    command.args(variant.iter().flat_map(|variant| ["--variant", variant]));
-    let text = String::from_utf8(command.output().expect("the program starts").stdout).unwrap();
-    let heading = format!("WHY {at} ");
-    // A long step goes on in a second line, which has no number.
-    let lines =
-        text.lines().skip_while(|line| !line.starts_with(&heading)).skip(1).filter(|line| !line.starts_with("   "));
-    let number = |line: &str| line.strip_prefix("  e")?.split(' ').next()?.parse().ok().map(EventId);
-    let events: Vec<EventId> = lines.map_while(number).collect();
-    let chain = (!events.is_empty()).then_some(events);
-    (text, chain)
+/// Draws the reason for a violation, as `why` does.
+fn reason(run: &RecordedRun, violation: &Violation) -> Told {
+    let mut session = run.session.fork(&Default::default()).unwrap();
+    let chart = session.chart(ChartRequest::new(violation.event));
+    Drawing::from_session(session.as_mut(), "").tell_reason(&chart, REASON_LINES, Medium::default())
 }
 
-/// Returns a description of the problem if a command does not print a chain with the deciding events.
-fn problem(
-    arguments: &[&str],
-    variant: Option<&str>,
-    seed: u64,
-    session: &dyn Session,
-    violation: &Violation,
-) -> Option<String> {
-    let trace = session.trace();
-    let (text, events) = printed(arguments, variant, seed, violation.event);
-    // A row has one number, but can show several events, such as a fact with the arrow of its message.
-    let chart = session.fork(&Default::default()).unwrap().chart(ChartRequest::new(violation.event));
-    let with_rows = |numbers: Vec<EventId>| {
-        assert!(numbers.is_sorted(), "{text}");
-        let rows = chart.rows.iter().filter(|row| numbers.iter().any(|it| row.events.contains(it)));
-        sorted_distinct(rows.flat_map(|row| &row.events).chain(&numbers).copied())
-    };
-    let missing =
-        events.map(with_rows).ok_or("a chain").and_then(|events| Chain { trace, violation, events }.check()).err()?;
-    let chain = text.find("WHY e").map_or("", |start| &text[start..]);
-    Some(format!("{arguments:?} {variant:?}, {}: lacks {missing}\n{chain}", violation.promise))
+/// Returns a description of the problem if a diagram lacks a deciding event.
+fn problem(context: &str, told: &Told, trace: &Trace, violation: &Violation) -> Option<String> {
+    let events = sorted_distinct(told.rows.iter().flat_map(|row| row.events.iter().copied()));
+    let missing = Chain { trace, violation, events }.check().err()?;
+    Some(format!("{context}, {}: lacks {missing}\n{}", violation.promise, told.lines.join("\n")))
 }
 
 /// Takes each lesson whose run breaks a promise, and reads the report of `run` and the answer of `why`. A debug build takes a
@@ -359,10 +335,11 @@ fn the_chain_of_every_lesson_has_the_deciding_event() {
         let opened = open(&scenario, runner.as_ref());
         let shown = shown_violations(&scenario, &opened.judge);
         let violation = shown.iter().find(|it| it.promise != Property::SinglePrimary)?;
-        let event = violation.event.to_string();
-        let seed = scenario.plan.seed;
-        let commands = [&["run", name][..], &["why", name, &event]];
-        Some(commands.map(|command| problem(command, variant.as_deref(), seed, &*opened.session, violation)))
+        let told = story(&scenario, &opened, Some(runner.as_ref()), &questions(&scenario, &opened)).1;
+        let diagrams = [("run", told), ("why", reason(&opened, violation))];
+        Some(diagrams.map(|(command, told)| {
+            problem(&format!("{command} {name} {variant:?}"), &told, opened.session.trace(), violation)
+        }))
     };
     let stride = if pessimist_testing::all_cases() { 1 } else { 15 };
     let lessons: Vec<_> = all().into_iter().filter(is_lesson).step_by(stride).collect();
@@ -386,7 +363,7 @@ fn the_chain_of_every_planted_mistake_has_the_deciding_event() {
         let opened = open(&scenario, runner.as_ref());
         let violation =
             opened.judge.violation(property).unwrap_or_else(|| panic!("{name} {variant} keeps {property}"));
-        problem(&["why", name, &violation.event.to_string()], Some(variant), seed, &*opened.session, &violation)
+        problem(&format!("{name} {variant}"), &reason(&opened, &violation), opened.session.trace(), &violation)
     };
     let problems: Vec<String> = MUTANTS.par_iter().filter_map(check).collect();
     assert!(problems.is_empty(), "{} of {} chains:\n{}", problems.len(), MUTANTS.len(), problems.join("\n"));

@@ -421,35 +421,6 @@ fn the_first_scenarios_are_short() {
     }
 }
 
-/// Returns the headings of a story that are followed only by a count.
-fn empty_sections(story: &str) -> Vec<&str> {
-    let lines: Vec<&str> = story.lines().collect();
-    let is_count = |line: &str| line.starts_with("         :");
-    // After a thousand seconds, the time of a line starts in the first column.
-    let is_heading = |line: &str| !line.starts_with(|c: char| c == ' ' || c.is_ascii_digit());
-    lines.windows(2).filter(|pair| is_count(pair[1]) && is_heading(pair[0])).map(|pair| pair[0]).collect()
-}
-
-/// Returns the lines of a story without the full explanation of a violation, which does not count towards the limit.
-fn page_of(story: &str) -> Vec<&str> {
-    let (mut page, mut within) = (Vec::new(), false);
-    let whole = |at: usize| {
-        // The headline can take several lines.
-        let after = story.lines().skip(at + 1).find(|line| !line.starts_with("        "));
-        after.is_some_and(|line| line.starts_with("  property"))
-    };
-    // A false condition has no such headline. Its explanation is a chart.
-    let has_false_condition = story.contains("\" is false at ");
-    for (at, line) in story.lines().enumerate() {
-        let begins = line.starts_with("BROKEN") && whole(at) || line.starts_with("WHY ") && has_false_condition;
-        within = (within || begins) && !line.starts_with("NEXT") && !line.starts_with("WHAT THIS SHOWS");
-        if !within {
-            page.push(line);
-        }
-    }
-    page
-}
-
 #[test]
 fn every_entry_of_a_scenarios_words_has_its_subject() {
     let unused = |name| {
@@ -485,20 +456,26 @@ fn every_story_fits_on_a_page() {
             if expected.is_some_and(|code| output.status.code() != Some(code)) {
                 problems.push(format!("ended with {}: {}", output.status, String::from_utf8_lossy(&output.stderr)));
             }
-            let lines = page_of(&story).len();
-            if lines > 60 {
+            // The evidence of a failure, and the steps that decide it, may take a third more.
+            let has_failure = story.contains("\n  shown  ") || story.contains("\n  BROKEN  ");
+            let lines = story.lines().count();
+            if lines > if has_failure { 80 } else { 60 } {
                 problems.push(format!("{lines} lines"));
             }
             // Commands are never wrapped, so that users can copy them.
             let is_command = |line: &str| line.contains(" --seed") || line.contains("pessimist run ");
             let bad = |line: &&str| !line.is_ascii() || (line.len() > 80 && !is_command(line));
-            problems.extend(empty_sections(&story).iter().map(|title| format!("nothing under {title}")));
             for word in ["untold", "that is all", "RON", "Holds(", "Eventually(", "AtLeast("] {
                 problems.extend(story.contains(word).then(|| format!("says {word}")));
             }
             // A lesson has its own introduction in place of the settings, and its story has neither notation nor our own tests.
-            let told = story.split("\ndigest ").next().unwrap_or_default();
-            problems.extend(notation.find(told).map(|found| format!("says {:?}", found.as_str())));
+            // The labels of messages are short words, so `why::pictures` checks the sentences of the diagram.
+            let passages = pessimist_testing::diagram::passages(&story.lines().collect::<Vec<_>>());
+            let others = passages
+                .into_iter()
+                .filter(|it| it.head.is_none() && !it.text.starts_with("  ") || it.text.starts_with("  held"));
+            let told = others.map(|passage| passage.text).collect::<Vec<_>>().join("\n");
+            problems.extend(notation.find(&told).map(|found| format!("says {:?}", found.as_str())));
             let lesson = expected.map(|_| "WHAT THIS SHOWS  ");
             for last in ["digest ", "NEXT  "].into_iter().chain(lesson) {
                 problems.extend((!story.contains(&format!("\n{last}"))).then(|| format!("lacks {last}")));

@@ -1,8 +1,10 @@
 //! Message charts: they are true in all lessons, they have what labelled questions need, and stories tell the same steps.
 
+use super::pictures::false_rows;
 use pessimist::node::EventId;
 use pessimist::scenario::{Registry, Scenario, library};
-use pessimist_explain::{Chart, ChartRequest, Glyphs, Likeness, RunIndex, Story, Tape};
+use pessimist_explain::{Chart, ChartRequest, Likeness, RunIndex, Story, Tape};
+use pessimist_report::diagram::{Drawing, Medium, REASON_LINES, Told};
 use pessimist_report::story::story_input;
 use pessimist_scenario::RecordedRun;
 use pessimist_testing::all_cases;
@@ -30,20 +32,10 @@ fn replays(trace: &Trace, tape: &dyn Tape, steps: &[EventId], event: EventId) ->
     result.is_some_and(|outputs| outputs[position] == Likeness::Same)
 }
 
-fn assert_rows_are_recorded(trace: &Trace, chart: &Chart, context: &str) {
-    for row in chart.rows.iter().filter(|row| !row.is_fault) {
-        assert!(row.events.contains(&row.event) && row.events.iter().all(|it| trace.get(*it).is_some()), "{context}");
-        assert!(row.node.is_none_or(|node| trace.node(row.event) == Some(node)), "{context}");
-        for arrow in &row.arrows {
-            let is_it = |event: &EventId| {
-                let record = trace.record(*event);
-                let send = if arrow.end == EventKind::Send { Some(*event) } else { record.cause() };
-                record.kind() == arrow.end
-                    && send.is_some_and(|it| trace.node(it).zip(trace.peer(it)) == Some((arrow.from, arrow.to)))
-            };
-            assert!(row.events.iter().any(is_it), "{arrow:?}: {context}");
-        }
-    }
+fn draw(run: &mut RecordedRun, event: EventId) -> (Chart, Told) {
+    let chart = run.session.chart(ChartRequest::new(event));
+    let told = Drawing::from_session(run.session.as_mut(), "").tell_reason(&chart, REASON_LINES, Medium::default());
+    (chart, told)
 }
 
 #[test]
@@ -54,12 +46,12 @@ fn in_each_lesson_rows_are_recorded_events_and_the_steps_replay_to_the_event() {
         let facts: Vec<EventId> = trace.facts().map(|(event, ..)| event).collect();
         let mut replayed = 0;
         for &event in facts.iter().rev().step_by(facts.len() / 6 + 1) {
-            let chart = run.session.chart(ChartRequest::new(event));
-            let lines = chart.lines(Glyphs::Ascii);
+            let (chart, told) = draw(&mut run, event);
+            let lines = &told.lines;
             let context = format!("{name}\n{}", lines.join("\n"));
             assert!(lines.len() <= 22 && lines.iter().all(|line| line.len() <= 80 && line.is_ascii()), "{context}");
-            assert!(chart.rows.iter().any(|row| row.event == event), "{context}");
-            assert_rows_are_recorded(&trace, &chart, &context);
+            assert!(told.rows.iter().any(|row| row.event == event), "{context}");
+            assert_eq!(false_rows(&trace, &told), [""; 0], "{context}");
             if chart.horizon.is_none() {
                 assert!(replays(&trace, &*tape, &chart.needed, event), "{context}");
                 assert!(chart.needed.iter().all(|it| chart.steps.iter().any(|step| step.event == *it)), "{context}");
@@ -75,16 +67,16 @@ fn in_each_lesson_rows_are_recorded_events_and_the_steps_replay_to_the_event() {
 #[test]
 fn a_commit_does_not_replay_without_one_of_its_votes() {
     let (_, mut run) = open("transactions/in-doubt", None);
-    let chart = run.session.chart(ChartRequest::new(EventId(21)));
+    let (chart, _) = draw(&mut run, EventId(21));
     let (trace, tape) = (run.session.trace(), run.session.whole_tape().unwrap());
-    let votes = &chart.rows.iter().find(|row| trace.name(row.event) == "Vote").unwrap().events;
+    let votes: Vec<EventId> = chart.main_events().into_iter().filter(|it| trace.name(*it) == "Vote").collect();
     assert_eq!(votes.len(), 2);
     let fewer: Vec<EventId> = chart.needed.iter().copied().filter(|step| *step != votes[0]).collect();
     assert!(replays(trace, &*tape, &chart.needed, EventId(21)) && !replays(trace, &*tape, &fewer, EventId(21)));
 }
 
 /// Returns whether a row shows an event, its step, a message that this step has sent, or the loss that it has caused.
-fn shows(trace: &Trace, tape: &dyn Tape, chart: &Chart, wanted: EventId) -> bool {
+fn shows(trace: &Trace, tape: &dyn Tape, chart: &Told, wanted: EventId) -> bool {
     let step = |event: EventId| tape.source(event).map_or(event, |(index, _)| tape.steps()[index].event);
     let cause = |event: EventId| trace.record(event).cause();
     let is_harm = |event: EventId| trace.loss(event).is_some() || trace.fault(event).is_some();
@@ -105,12 +97,12 @@ fn most_labelled_questions_get_a_complete_chart() {
         let (name, variant) = lesson.split_once(" --variant ").map_or((lesson, None), |(name, it)| (name, Some(it)));
         let (_, mut run) = open(name, variant);
         let id = |text: &str| EventId(text.parse().unwrap());
-        let chart = run.session.chart(ChartRequest::new(id(event)));
+        let (_, chart) = draw(&mut run, id(event));
         let (trace, tape) = (run.session.trace(), run.session.whole_tape().unwrap());
         let is_complete =
             labels.split(' ').all(|label| label.split('|').any(|it| shows(trace, &*tape, &chart, id(it))));
         if !is_complete {
-            println!("{line}\n{}", chart.lines(Glyphs::Ascii).join("\n"));
+            println!("{line}\n{}", chart.lines.join("\n"));
         }
         is_complete
     };
@@ -154,14 +146,13 @@ fn a_story_tells_a_message_that_waits_for_another_or_for_a_lock() {
 fn a_chart_has_what_an_event_has_ignored_or_waited_for() {
     for (lesson, event, row) in [
         ("transactions/on-call", 48, "Anna's request"),
-        ("overload/two-pizzas", 33, "  e8 "),
-        ("replication/overtaken-insert", 43, "n1 sends Update"),
-        ("transactions/three-phase-commit", 46, "airline gets PreCommit"),
+        ("overload/two-pizzas", 33, "Event 8: "),
+        ("replication/overtaken-insert", 43, "from n1 to"),
+        ("transactions/three-phase-commit", 46, "PreCommit from agency to airline"),
         // n1 has another entry 1, of its own.
         ("raft/overtaken-disk", 55, "2 of 3 hold it"),
     ] {
-        let chart = open(lesson, None).1.session.chart(ChartRequest::new(EventId(event)));
-        let text = chart.lines(Glyphs::Ascii).join("\n");
-        assert!(text.contains(row), "{text}");
+        let (_, told) = draw(&mut open(lesson, None).1, EventId(event));
+        assert!(told.narrated().iter().any(|line| line.contains(row)), "{}", told.narrated().join("\n"));
     }
 }

@@ -9,6 +9,7 @@ mod charts;
 mod faults;
 mod known;
 mod origins;
+pub mod pictures;
 
 use faults::{Removable, WrittenOut};
 use pessimist::check::{Judge, Property, Violation};

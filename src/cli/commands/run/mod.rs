@@ -11,7 +11,7 @@ use crate::files::log_file::{LogOptions, is_log};
 use crate::files::service_log::is_service_log;
 use crate::files::sink::{try_writing, write_to};
 use crate::invocation::Invocation;
-use crate::output::{message, print_to};
+use crate::output::{medium, message, print_to};
 use crate::prepared_run::PreparedRun;
 use crate::prepared_run::changes::{Changed, RunWithHistory, changed, early_end, for_scenario};
 use crate::settings::SettingOptions;
@@ -21,6 +21,7 @@ use form::FormOptions;
 use pessimist_explain::headed;
 use pessimist_explore::outcome_of;
 use pessimist_node::{SimSpan, SimTime};
+use pessimist_report::diagram::Medium;
 use pessimist_report::diff::effect_lines;
 use pessimist_scenario::{library, unused_words};
 use pessimist_trace::{COLUMNS, Digest, Lines, wrap};
@@ -53,9 +54,12 @@ pub struct Run {
     /// Do not ask for predictions; without a terminal, nothing is asked
     #[arg(long)]
     pub no_ask: bool,
-    /// Print all details: every verdict with its property, and every refusal with its rule
+    /// Print all details: more steps, every verdict with its property, and every refusal with its rule
     #[arg(long)]
     pub verbose: bool,
+    /// Draw with plain ASCII only, as in a file or a pipe
+    #[arg(long)]
+    pub ascii: bool,
     /// Print the story in full sentences, one per line, for screen readers; asks no questions
     #[arg(long)]
     pub narrate: bool,
@@ -69,7 +73,7 @@ pub struct Run {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum Format {
-    /// The main events, in at most 60 lines.
+    /// The main steps as a diagram, with the verdicts, on one page.
     Story,
     /// Every event on its own line, for people.
     Log,
@@ -87,6 +91,12 @@ pub enum Format {
     Perfetto,
     /// The clients' operations as a Jepsen history, for check-history.
     Edn,
+}
+
+impl Run {
+    fn medium(&self, invocation: &Invocation) -> Medium {
+        if self.out.is_some() { Medium::default() } else { medium(invocation.color, self.ascii) }
+    }
 }
 
 pub fn run(invocation: &Invocation, run: &Run) -> Result<Exit, CliError> {
@@ -160,12 +170,12 @@ fn print_story(invocation: &Invocation, prepared: &PreparedRun, run: &Run) -> Re
     let opened = ManuallyDrop::new(prepared.open_and_finish(Lines::Digest(Digest::default()))?);
     let is_interactive = run.out.is_none() && std::io::stdin().is_terminal() && std::io::stdout().is_terminal();
     if is_interactive && prepared.log().is_none() && !run.no_ask && !run.narrate {
-        print_and_ask(prepared, &opened, run.verbose)?;
+        print_and_ask(prepared, &opened, run.verbose, run.medium(invocation))?;
     } else {
         print_to(
             &invocation.inputs,
             run.out.as_deref(),
-            &prepared.story_with_notes(&opened, run.verbose, run.narrate).join("\n"),
+            &prepared.story_with_notes(&opened, run.verbose, run.narrate, run.medium(invocation)).join("\n"),
         )?;
     }
     retest::exit(invocation, run, prepared, &opened)
@@ -179,8 +189,13 @@ fn print_changed(invocation: &Invocation, changed: Changed, run: &Run) -> Result
         words.iter().flat_map(|words| headed("BUT  ", wrap(words, COLUMNS - 5, COLUMNS - 5))).collect();
     lines.push(String::new());
     // The comparison at the end suggests the next commands, for both runs.
-    let story = with.prepared.story(&with.opened, run.verbose, None);
-    lines.extend(story.head.into_iter().chain(story.body));
+    let story = with.prepared.story(
+        &with.opened,
+        run.verbose,
+        &with.prepared.questions(&with.opened),
+        run.medium(invocation),
+    );
+    lines.extend([story.head, story.body, story.foot, vec![String::new()]].concat());
     let exit = with.prepared.exit(&with.opened)?;
     // One note about the end is enough, and the story may have it already.
     if !with.prepared.ends_early((&with.opened).into())

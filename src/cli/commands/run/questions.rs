@@ -4,15 +4,21 @@ use crate::error::CliError;
 use crate::output::print;
 use crate::prepared_run::PreparedRun;
 use pessimist_explain::{Asked, Posed};
+use pessimist_report::diagram::Medium;
 use pessimist_scenario::RecordedRun;
 use pessimist_trace::{hung, shown};
 use std::io::Write;
 
 /// Prints the story up to each question, asks it, and continues.
-pub fn print_and_ask(prepared: &PreparedRun, opened: &RecordedRun, verbose: bool) -> Result<(), CliError> {
+pub fn print_and_ask(
+    prepared: &PreparedRun,
+    opened: &RecordedRun,
+    verbose: bool,
+    medium: Medium,
+) -> Result<(), CliError> {
     let mut questions = prepared.questions(opened);
     let tell = |questions: &[Posed]| {
-        let story = prepared.story(opened, verbose, Some(questions));
+        let story = prepared.story(opened, verbose, questions, medium);
         (story.questions.clone(), story.lines())
     };
     #[cfg(feature = "tui")]
@@ -32,16 +38,10 @@ pub fn print_and_ask(prepared: &PreparedRun, opened: &RecordedRun, verbose: bool
             print(&story[printed..question_lines[number].start].join("\n"))?;
         }
         let answer = ask(asked)?;
-        let truth =
-            prepared.answer_from_many_runs(&prepared.scenario.questions[opened.session.moments()[number].question]);
-        if let Some(frequency) = truth {
-            print(&format!("         ?  The answer is: {}. {}", frequency.option(), frequency.sentence()))?;
-            print("            The story now goes on with this one run.")?;
-        }
         if let Some(answer) = answer {
             (questions[number].asked.answered, questions[number].sure) = (Some(answer.answer.clone()), answer.sure);
             #[cfg(feature = "tui")]
-            store(&mut writer, !prepared.but.is_empty(), asked, &answer, truth);
+            store(&mut writer, !prepared.but.is_empty(), asked, &answer, questions[number].frequency);
         }
         // The prompt has already shown the question.
         (question_lines, story) = tell(&questions);

@@ -23,7 +23,7 @@ use crate::run_index::RunIndex;
 use pessimist_node::{
     Datum, EventId, Fact, FactKind, Fault, NodeId, OperationId, Rights, Rule, SimSpan, SortedMap, SortedSet,
 };
-use pessimist_trace::{EventKind, Trace, as_sentence, has_words_for_applying};
+use pessimist_trace::{EventKind, Trace, as_sentence, has_words_for_applying, wrap};
 use std::cell::OnceCell;
 
 /// Maximum number of faults for which each fault is essential to the story.
@@ -66,7 +66,7 @@ pub(super) struct Moment {
     pub at: EventId,
     /// Further events that it describes.
     pub covers: Vec<EventId>,
-    /// Whether the event's number is printed at the right.
+    /// Whether it is about the step of its event, and has that event's number.
     pub named: bool,
     /// Whether the line begins with its time.
     pub timed: bool,
@@ -84,8 +84,8 @@ pub(super) struct Moment {
     pub aside: Vec<Says>,
     /// The events that caused it. It is only printed together with the moments that describe them.
     pub causes: Vec<EventId>,
-    /// Its lines on the page, computed at first use.
-    pub lines: OnceCell<Vec<String>>,
+    /// The number of its lines, computed at first use.
+    pub height: OnceCell<usize>,
 }
 
 impl Moment {
@@ -104,7 +104,7 @@ impl Moment {
             below: Vec::new(),
             aside: Vec::new(),
             causes: Vec::new(),
-            lines: OnceCell::new(),
+            height: OnceCell::new(),
         }
     }
 
@@ -144,6 +144,16 @@ impl Moment {
             _ => says.sentence(trace, self.at),
         };
         self.says.iter().enumerate().map(sentence).collect::<Vec<_>>().join(" ")
+    }
+
+    /// Estimates the number of its lines, without the optional ones.
+    pub fn height(&self, trace: &Trace) -> usize {
+        *self.height.get_or_init(|| wrap(&self.words(trace), LINE, LINE).len() + self.height_of(trace, &self.below))
+    }
+
+    /// Estimates the number of lines for some of its further statements.
+    pub fn height_of(&self, trace: &Trace, further: &[Says]) -> usize {
+        further.iter().map(|says| wrap(&says.sentence(trace, self.at), LINE, LINE).len()).sum()
     }
 
     /// Returns whether it describes an occurrence, which can be the cause of another moment.

@@ -13,6 +13,7 @@ mod trouble;
 
 pub(super) use leaders::{Leaders, Prompt};
 pub(super) use requests::{Loss, NAMED_FATES, RequestStage, Requests};
+pub(super) use steps::words_beside_arrows;
 pub(super) use trouble::Trouble;
 
 use crate::events::elapsed;

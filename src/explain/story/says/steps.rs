@@ -9,8 +9,37 @@ const SENDS: &str = "sends";
 
 /// Describes an event with its effects: `b receives Ping from a, delivers "go" from a and sends Pong to a`.
 pub(super) fn words(trace: &Trace, id: EventId) -> String {
+    with_effects(trace, id, describe_effects(trace, id))
+}
+
+/// Describes an event with its facts, for a row whose arrows show the messages. Returns `None` if there is nothing more to say. The row
+/// has other words for the facts that are `told`.
+pub(in crate::story) fn words_beside_arrows(
+    trace: &Trace,
+    id: EventId,
+    told: &dyn Fn(&Fact) -> bool,
+) -> Option<String> {
+    let is_new =
+        |effect: &EventId| trace.fact(*effect).is_some_and(|fact| !told(fact)) && !is_implied(trace, id, *effect);
+    let does: Vec<Sentence> = effects(trace, id).filter(is_new).map(|fact| event_sentence(trace, fact)).collect();
+
+    let is_routine = match trace.record(id).kind() {
+        EventKind::Deliver | EventKind::SyncDone | EventKind::Send => true,
+        EventKind::Boot => trace.incarnation(id) == Some(0),
+        EventKind::TimerFired => does.is_empty(),
+        EventKind::Operation => {
+            effects(trace, id).filter_map(|effect| trace.fact(effect)).any(told) && does.is_empty()
+        }
+        _ => false,
+    };
+    match is_routine {
+        true => (!does.is_empty()).then(|| about(trace, node_text(trace, trace.node(id)), does)),
+        false => Some(with_effects(trace, id, does)),
+    }
+}
+
+fn with_effects(trace: &Trace, id: EventId, does: Vec<Sentence>) -> String {
     let who = node_text(trace, trace.node(id));
-    let does = describe_effects(trace, id);
     let first = effects(trace, id).find_map(|effect| trace.fact(effect));
     // In these cases the node's own fact describes the event as well.
     let says_all = match trace.record(id).kind() {

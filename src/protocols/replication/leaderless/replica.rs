@@ -321,6 +321,9 @@ impl Replica {
 
         match (merge.is_news, merge.hint, held) {
             (true, ..) if self.is_about_tombstones(held) => self.explain_deletion(ctx, key, held),
+            (true, None, _) if let Some(reason) = self.replacement(cluster, key, held) => {
+                rule!(ctx, QUORUMS "4. Keep": "{reason}", reason = reason())
+            }
             (true, Some(owner), _) => rule!(ctx, SLOPPY "2. Hint":
                 "stores {value}, with the hint that it is meant for {owner}", value = value(), owner),
             (true, None, Held::Newest(_)) => rule!(ctx, QUORUMS "4. Keep":
@@ -343,11 +346,23 @@ impl Replica {
     fn explain_item(&self, ctx: &mut Ctx<Leaderless>, from: NodeId, Merge { key, held, is_news, .. }: &Merge) {
         if *is_news && self.is_about_tombstones(held) {
             self.explain_deletion(ctx, key, held);
+        } else if let Some(reason) = self.replacement(ctx.cluster(), key, held).filter(|_| *is_news) {
+            rule!(ctx, ANTI_ENTROPY "3. Exchange": "{reason}", reason = reason());
         } else if *is_news {
             rule!(ctx, ANTI_ENTROPY "3. Exchange":
                 "stores {value}, because it has nothing newer than what {from} has sent",
                 value = content(ctx.cluster(), key, held), from);
         }
+    }
+
+    /// If the node has a single value for a key, returns a function that says why `new` replaces it.
+    fn replacement(&self, cluster: &Cluster, key: &Key, new: &Held) -> Option<impl Fn() -> String> {
+        let old = self.kept.slot(None, key).filter(|old| matches!(old, Held::Newest(Some(_))))?;
+        Some(move || {
+            let [old_value, new_value] = [old, new].map(|held| content(cluster, key, held));
+            let [lower, higher] = [old, new].map(|held| full_version(&self.config, cluster, held));
+            format!("replaces {old_value} with {new_value}, because {higher} is higher than {lower}")
+        })
     }
 
     /// Returns whether these values are a deletion, and the settings make the rules of anti-entropy matter for it.

@@ -3,11 +3,12 @@
 //! While the screen has free lines, a long row continues below. Otherwise its label loses details, the last one first, so that the
 //! room goes to what the message has caused.
 
-use super::{Cells, Ink, Line, Painter, TAIL};
+use super::{Cells, Ink, Line, Painter, TAIL, is_in_flight};
 use crate::diagram::rows::Row;
-use pessimist_trace::width;
+use pessimist_node::EventId;
+use pessimist_trace::{cut, width};
 
-type Parts = Vec<(String, Ink)>;
+pub type Parts = Vec<(String, Ink)>;
 
 /// Minimum number of columns for words that continue on another line. Our choice.
 const NARROWEST: usize = 20;
@@ -36,7 +37,14 @@ impl Painter<'_> {
             }
 
             for piece in pieces.drain(1..).rev() {
-                let lanes = self.parts("", self.lanes_below(rows, index));
+                let lanes = self.parts(
+                    "",
+                    self.lanes_before(
+                        rows,
+                        index + 1,
+                        if is_in_flight(self.diagram, &rows[index]) { self.now } else { rows[index].event },
+                    ),
+                );
                 fitted.push(Line { parts: [lanes, piece].concat(), ..Line::default() });
             }
             line.parts.extend(pieces.concat());
@@ -60,7 +68,7 @@ impl Painter<'_> {
     }
 
     /// Removes details from the label in a row's words until they fit. Two dots stand for these details.
-    fn shortened(&self, row: &Row, mut words: Parts, room: usize) -> Parts {
+    pub(super) fn shortened(&self, row: &Row, mut words: Parts, room: usize) -> Parts {
         let Some(message) = self.messages(row).next() else { return words };
         let whole = message.label.text();
         let Some(position) = words.iter().position(|(text, _)| *text == whole) else { return words };
@@ -87,12 +95,12 @@ impl Painter<'_> {
         words
     }
 
-    /// Draws the lanes between a row and the next one, with the tails of the late messages that pass there.
-    fn lanes_below(&self, rows: &[Row], index: usize) -> Cells {
-        let mut cells = self.lanes_of(&rows[index]);
-        let passes = |row: &&Row| self.lanes.has_tails && row.sent_in.is_some_and(|sent_in| sent_in <= index);
+    /// Draws the lanes after an event, above the row with the index `next`, with the tails of the late messages that pass there.
+    pub(super) fn lanes_before(&self, rows: &[Row], next: usize, after: EventId) -> Cells {
+        let mut cells = self.bare_lanes(after);
+        let passes = |row: &&Row| self.lanes.has_tails && row.sent_in.is_some_and(|sent_in| sent_in < next);
 
-        for row in rows[index + 1..].iter().filter(passes) {
+        for row in rows[next..].iter().filter(passes) {
             for stroke in self.messages(row).map(|message| self.stroke(message)) {
                 let tail = match stroke.to.cmp(&stroke.from) {
                     std::cmp::Ordering::Greater => stroke.from + TAIL,
@@ -112,8 +120,23 @@ fn width_of(parts: &[(String, Ink)]) -> usize {
     width(text.trim_end())
 }
 
+/// Cuts a line to a width. Two dots stand for the rest.
+pub fn cut_off(line: Parts, room: usize) -> Parts {
+    if width_of(&line) <= room {
+        return line;
+    }
+
+    let mut left = room.saturating_sub("..".len());
+    let fitting = |(text, ink): (String, Ink)| {
+        let kept = cut(&text, left, "");
+        left = if kept == text { left - width(&kept) } else { 0 };
+        (kept, ink)
+    };
+    line.into_iter().map(fitting).chain([("..".to_owned(), Ink::Faint)]).collect()
+}
+
 /// Breaks words into at least one line.
-fn wrapped(words: &Parts, room: usize) -> Vec<Parts> {
+pub fn wrapped(words: &Parts, room: usize) -> Vec<Parts> {
     if width_of(words) <= room {
         return vec![words.clone()];
     }

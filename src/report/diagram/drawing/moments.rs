@@ -3,8 +3,9 @@
 use super::Drawing;
 use crate::diagram::figure::moments::{Reader, figure, within_run};
 use crate::diagram::figure::{Figure, Frame};
+use crate::diagram::telling::tables;
 use crate::moments::booted;
-use pessimist_explain::{Scene, Sign, is_repair};
+use pessimist_explain::{Beat, Scene, Sign, is_repair};
 use pessimist_node::{EventId, Fact, Fault, Outcome};
 use pessimist_scenario::{Shown, ShownMoment, shown, shown_moments};
 use pessimist_trace::count_of;
@@ -85,6 +86,18 @@ impl Drawing<'_> {
                 &format!("show: this run lacks {missing} of its {}. ", count_of(named.len(), "moment"));
         }
         if reached < 2 { None } else { self.draw_moments(&found) }
+    }
+
+    /// Returns the tables of the nodes at the first and the last of the moments that the scenario names, if the run reaches two.
+    pub fn state_tables(&mut self) -> Option<Beat> {
+        let named: Vec<ShownMoment> =
+            shown_moments(self.scenario?, self.session.trace()).into_iter().flatten().collect();
+        let [first, .., last] = within_run(self.session, &named)[..] else { return None };
+
+        let Drawing { session, scenario, history, scenes, failures, .. } = self;
+        let panels =
+            Reader { session: &mut **session, scenario: *scenario, history, scenes, failures }.panels(&[first, last]);
+        Some(tables::of_states(self.session.trace(), &panels, &[first.last, last.last]))
     }
 
     fn draw_moments(&mut self, moments: &[ShownMoment]) -> Option<Figure> {

@@ -1,7 +1,6 @@
 //! The geometry of a figure. Lanes are horizontal, notes are boxes in the columns, and arrows run between the columns.
 
 use super::columns::Columns;
-use super::lane_name;
 use super::shapes::{Area, GLUE, LINE, Point, text_width, widest, with_whole_vectors, wrapped};
 use super::straight::FEW_LANES;
 use crate::diagram::model::{Diagram, Fate, Source};
@@ -9,7 +8,7 @@ use crate::diagram::network::{group_by_side, partition};
 use crate::diagram::notes::{Weight, first_clause};
 use pessimist_explain::{distinct, short_names};
 use pessimist_node::{NodeId, SortedMap, SortedSet};
-use pessimist_trace::{width, wrap};
+use pessimist_trace::{lane_name, width, wrap};
 
 /// The height of the margins above and below the lanes, which have three lines for the label of a phase.
 pub const MARGIN: f64 = 3.0 * LINE + 6.0;

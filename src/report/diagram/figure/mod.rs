@@ -18,8 +18,7 @@ pub(super) mod timeline;
 pub use page::{DiagramPart, within_script};
 pub(super) use painting::Painting;
 
-use pessimist_node::{Cluster, NodeId};
-use pessimist_trace::{called, escape_xml, plain};
+use pessimist_trace::{escape_xml, plain};
 use shapes::{BOLD, GREY, INK, OCHRE, PAPER, RED, TYPE, text, widest, wrapped};
 
 const SLIDE: (f64, f64) = (1920.0, 1080.0);
@@ -129,10 +128,4 @@ fn write(lines: &[TextLine], mut y: f64) -> String {
         svg += &text((EDGE, y), words, colour, &format!(" font-size=\"{size}\"{style}"));
     }
     svg
-}
-
-/// Returns the name of a node's lane. If the story only spells the name otherwise, such as `Anna` for `anna`, the lane does so too.
-pub(super) fn lane_name(cluster: &Cluster, node: NodeId) -> &str {
-    let (name, in_story) = (cluster.name(node), called(cluster, node));
-    if in_story.eq_ignore_ascii_case(name) { in_story } else { name }
 }

@@ -17,9 +17,10 @@ use super::session::Session;
 use super::stalls::{lacks_progress, stall_lines};
 use aftermath::{Aftermath, named_nodes};
 use pessimist_check::{Claim, Miss, Ruling, Since, miss};
-use pessimist_explain::{Chart, ChartRequest};
+use pessimist_explain::{Beat, Caption, CaptionKind, Chart, ChartRequest, Importance, Sign};
 use pessimist_kernel::{CalmSettings, Plan, running_on};
 use pessimist_node::{EventId, Fault, SimTime};
+use pessimist_trace::plain;
 use pessimist_trace::{EventKind, Trace};
 use std::sync::Arc;
 
@@ -71,7 +72,7 @@ impl Recovery {
                 session.mark_critical(critical, claim);
                 session.chart(ChartRequest::new(critical))
             }
-            None => Chart::around(event),
+            None => Chart::of_steps("STEPS", event, Vec::new()),
         };
 
         let named = named_nodes(session.trace().cluster(), verdict);
@@ -79,7 +80,14 @@ impl Recovery {
         let mut steps = if self.step().is_none() { aftermath.rows_before(event) } else { Vec::new() };
         steps.extend(aftermath.rows_after(event));
 
-        chart.add_steps(session.trace(), &steps);
+        // They come right after the event itself, so that a diagram has room for them.
+        let beat = |(event, words): (EventId, String)| Beat {
+            events: vec![event],
+            captions: vec![Caption::new(event, CaptionKind::Sentence(Sign::None), plain(&words))],
+            importance: Importance::Hinge,
+        };
+        let position = chart.beats.len().min(1);
+        chart.beats.splice(position..position, steps.into_iter().map(beat));
         Some(chart)
     }
 

@@ -38,6 +38,7 @@ pub fn inked(line: &cells::Line) -> Line {
 
 fn tone(ink: Ink) -> Tone {
     match ink {
+        Ink::Plain => Tone::Plain,
         Ink::Faint => Tone::Faint,
         Ink::Bold => Tone::Bold,
         Ink::Fault => Tone::Doubtful,

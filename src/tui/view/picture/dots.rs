@@ -1,12 +1,12 @@
-//! Draws a relation on a ring, and the curve of a queue. Lines are made of Braille characters, each of which has 2 by 4 dots.
+//! Draws a relation on a ring, and the curve of a queue or of a clock's error. Lines are made of Braille characters, each of which has 2 by 4 dots.
 
 use super::{Nodes, State};
 use crate::pane::Tone;
 use crate::text::line;
 use crate::view::paint::Canvas;
-use pessimist_explain::short_names;
 use pessimist_node::SortedMap;
-use pessimist_report::Relation;
+use pessimist_report::diagram::cells::short_lane_names;
+use pessimist_report::{Estimate, Relation};
 use pessimist_trace::width;
 use ratatui::layout::Rect;
 
@@ -54,7 +54,7 @@ fn head(from: Point, to: Point) -> char {
 
 /// Draws the nodes on a ring, with their relations and the messages that have led to the cursor. The last line is the legend.
 pub fn draw_ring(canvas: &mut Canvas<'_>, nodes: &Nodes<'_>, area: Rect) {
-    let names = short_names(nodes.cluster().names(), NAME, "…");
+    let names = short_lane_names(nodes.cluster(), NAME);
     let places = places(Rect { height: area.height - 1, ..area }, &names);
     let centre = |node: usize| {
         let Rect { x, y, width, .. } = places[node];
@@ -131,11 +131,13 @@ fn last_hops(nodes: &Nodes<'_>) -> Vec<(usize, usize)> {
     sends.filter_map(|id| Some((trace.node(id)?.index(), trace.peer(id)?.index()))).collect()
 }
 
-/// Draws the longest queue up to the cursor. The width stands for the whole run, and the height for the largest length so far.
+/// Draws the longest queue up to the cursor, or else the worst estimates of the time. The width stands for the whole run, and the height for the largest value so far.
 pub fn draw_curve(canvas: &mut Canvas<'_>, nodes: &Nodes<'_>, area: Rect) {
     let (model, trace) = (nodes.model, nodes.model.trace());
     let curves = model.samples.as_ref().map(|samples| samples.curves(trace, model.cursor)).unwrap_or_default();
-    let Some(curve) = curves.first() else { return };
+    let Some(curve) = curves.into_iter().next().or_else(|| Estimate::worst_curve(trace, model.cursor)) else {
+        return;
+    };
 
     let plot = Rect::new(area.x + SCALE, area.y + 1, area.width - SCALE, area.height - 1);
     let (end, highest) = (model.show.session.end().0.max(1), curve.highest().max(1));
@@ -145,9 +147,8 @@ pub fn draw_curve(canvas: &mut Canvas<'_>, nodes: &Nodes<'_>, area: Rect) {
         let x = f64::from(plot.x) + (f64::from(plot.width) - 0.1) * trace.record(*event).time().0 as f64 / end as f64;
         let y = f64::from(plot.y) + (f64::from(plot.height) - 0.1) * (1.0 - *length as f64 / highest as f64);
         let before = last.replace((x, y)).unwrap_or((x, y));
-        along(before, (x, before.1))
-            .chain(along((x, before.1), (x, y)))
-            .for_each(|point| dots.set(point, Tone::Moving));
+        let corner = if curve.is_gradual { before } else { (x, before.1) };
+        along(before, corner).chain(along(corner, (x, y))).for_each(|point| dots.set(point, Tone::Moving));
     }
     dots.draw(canvas);
 

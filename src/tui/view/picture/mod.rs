@@ -18,15 +18,15 @@ use crate::panes::event_line;
 
 use crate::picture::pieces::{Moment, Piece, pieces};
 use crate::picture::plan::{NAME_AT_MOST, role_and_term};
-use pessimist_explain::short_names;
 use pessimist_node::{Cluster, NodeId};
+use pessimist_report::diagram::cells::short_lane_names;
 use pessimist_report::{Kind, LogEnd, log_of};
 use ratatui::layout::Rect;
 
 pub fn draw(canvas: &mut Canvas<'_>, model: &Model, scene: &Scene) {
     let area = scene.layout.picture;
     let Some(plan) = &scene.plan else { return };
-    let nodes = Nodes { model, scene, names: short_names(model.trace().cluster().names(), NAME_AT_MOST, "…") };
+    let nodes = Nodes { model, scene, names: short_lane_names(model.trace().cluster(), NAME_AT_MOST) };
 
     match &plan.table {
         Some(table) => rows::draw(canvas, &nodes, table),

@@ -125,7 +125,7 @@ fn a_transaction_is_called_half_seen_only_if_it_was() {
         );
         let (.., run) = opened(&text);
         let trace = run.session.trace();
-        let notes = trace.ids().flat_map(|event| why(trace, event, 12, &mut ())).filter_map(|step| step.note);
+        let notes = trace.ids().flat_map(|event| why(trace, event, &mut ())).filter_map(|step| step.note);
         notes.filter(|note| note == "read only in part").count()
     };
     assert_eq!(half_seen("Snapshot", [5, 5]), 0);
@@ -189,9 +189,12 @@ fn a_long_doubt_is_explained_by_the_crash_and_the_promise() {
     let south = trace.cluster().find("south").unwrap();
     let settles = |fact: &Fact| matches!(fact, Fact::Settled { .. });
     let (end, ..) = trace.facts().find(|(_, node, fact)| *node == south && settles(fact)).unwrap();
-    let chart = run.session.fork(&Default::default()).unwrap().chart(pessimist_explain::ChartRequest::new(end));
-    let text = chart.rows.iter().map(|row| row.spoken.as_str()).collect::<Vec<_>>().join("\n");
-    let parts = ["is prepared to commit the transfer", "is LOST", "CRASHES", "south gets Decision"];
+    let mut session = run.session.fork(&Default::default()).unwrap();
+    let chart = session.chart(pessimist_explain::ChartRequest::new(end));
+    let mut drawing = pessimist_report::diagram::Drawing::from_session(session.as_mut(), "");
+    let text =
+        drawing.tell_reason(&chart, pessimist_report::diagram::REASON_LINES, Default::default()).lines.join("\n");
+    let parts = ["prepared for T0", "(lost)", "CRASHES", "South commits"];
     assert!(parts.map(|part| text.find(part).expect(&text)).is_sorted(), "{text}");
 }
 

@@ -16,11 +16,11 @@ mod panels;
 mod sheet;
 mod values;
 
-pub(in crate::diagram) use panels::{Reader, within_run};
+pub(in crate::diagram) use panels::{Panel, Reader, within_run};
+pub(in crate::diagram) use values::Cell;
 
 use super::{Figure, Frame};
 use crate::gauges::is_client;
-use panels::Panel;
 use pessimist_node::NodeId;
 use pessimist_trace::Trace;
 use sheet::{Detail, Sheet};
@@ -56,6 +56,12 @@ pub(in crate::diagram) fn figure(trace: &Trace, panels: &[Panel], frame: &Frame)
     let (drawn, zoom) = DETAILS.into_iter().find_map(best_of).unwrap_or_else(|| draw(least, 1.0));
 
     frame.around(&drawn.svg, (width / zoom, drawn.height.max(height / zoom)), zoom, &drawn.legend)
+}
+
+/// Returns the nodes that get a row in a table of text.
+pub(in crate::diagram) fn rows_of_table(trace: &Trace, panels: &[Panel]) -> Vec<NodeId> {
+    let [.., least] = DETAILS;
+    rows(trace, panels, least)
 }
 
 /// Returns the nodes that get a row: all servers, and with enough room the clients whose values change.

@@ -3,7 +3,6 @@
 use super::faults::faults_between;
 use super::values::{Cell, Value, colour_keys};
 use crate::diagram::failures::Failure;
-use crate::diagram::figure::lane_name;
 use crate::diagram::network::partition;
 use crate::diagram::quotes::without_needless_quotes;
 use crate::gauges::words::full_content_words;
@@ -12,7 +11,7 @@ use crate::moments::{booted, end_of_handler};
 use pessimist_explain::{History, Scene, sorted_distinct};
 use pessimist_node::{EventId, Fault, NodeId, SharedSort, SimTime};
 use pessimist_scenario::{ChangeForm, Flight, Scenario, Session, ShownMoment, shown};
-use pessimist_trace::{EventKind, FaultRecord, Trace, as_sentence, event_text, fault_text};
+use pessimist_trace::{EventKind, FaultRecord, Trace, as_sentence, event_text, fault_text, lane_name};
 
 /// Maximum number of messages in flight that a panel lists. If any panel has more, they are only counted. Our choice.
 const MOST_MESSAGES: usize = 4;

@@ -5,12 +5,11 @@ use super::logs::{ENTRY_HEIGHT, Grid, Signs};
 use super::panels::Panel;
 use super::values::{Cell, Value};
 use crate::diagram::Colour;
-use crate::diagram::figure::lane_name;
 use crate::diagram::figure::painting::{PHASE, SIDES, TRANSLUCENT};
 use crate::diagram::figure::shapes::*;
 use crate::gauges::{LogEnd, LogEntry};
 use pessimist_node::NodeId;
-use pessimist_trace::{Trace, count_of, cut, escape_xml, plain};
+use pessimist_trace::{Trace, count_of, cut, escape_xml, lane_name, plain};
 
 /// The margin of the sheet, the distance between two panels, and the margin within a row.
 const MARGIN: f64 = 26.0;

@@ -5,7 +5,6 @@ use super::model::*;
 use super::painting::paint;
 use super::roles::{Roles, add_silences};
 use crate::diagram::Colour;
-use crate::diagram::figure::lane_name;
 use crate::diagram::figure::{Figure, Frame};
 use crate::diagram::model::{Diagram, Fate, Message, Source};
 use crate::diagram::notes::{Weight, note};
@@ -13,7 +12,8 @@ use pessimist_explain::{End, sorted_distinct};
 use pessimist_node::{Datum, EventId, Fact, Fault, NodeId, Outcome, SharedSort, Stamp};
 use pessimist_scenario::{Layer, Scenario, Shown, shown};
 use pessimist_trace::{
-    EventKind, MOST_DRAWN, OperationRecord, Trace, count_of, event_words, operation_words, plain, result_words,
+    EventKind, MOST_DRAWN, OperationRecord, Trace, count_of, event_words, lane_name, operation_words, plain,
+    result_words,
 };
 use std::ops::Range;
 
