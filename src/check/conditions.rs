@@ -112,7 +112,8 @@ impl Conditions {
     pub fn settle<N: Node>(&mut self, event: &Event<'_, N>, history: &History) {
         let goes_on = match event.what {
             What::Fact(_) => (event.node, event.cause) == self.handler,
-            What::Send { .. } | What::Lost { .. } => true,
+            // A message can also be lost much later, where it should arrive.
+            What::Send { .. } | What::Lost { .. } => event.time == history.now().time,
             _ => false,
         };
         if !goes_on {
@@ -155,7 +156,7 @@ impl Judge {
     }
 
     /// Returns the course of a condition in the run; `None` if nobody has followed it.
-    fn observe(&self, text: &str, end: SimTime) -> Option<Observed> {
+    pub(crate) fn observe(&self, text: &str, end: SimTime) -> Option<Observed> {
         if let Some(observed) = self.observed_with_states(text) {
             return Some(observed.clone());
         }

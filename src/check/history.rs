@@ -458,8 +458,10 @@ fn can_end(begun: &Fault) -> bool {
 
 pub(super) fn undoes(end: &Fault, begun: &Fault) -> bool {
     use Fault::*;
-    let within =
-        |ended: &[(NodeId, NodeId)], begun: &[(NodeId, NodeId)]| ended.iter().all(|link| begun.contains(link));
+    let within = |ended: &[(NodeId, NodeId)], begun: &[(NodeId, NodeId)]| {
+        let begun: SortedSet<_> = begun.iter().collect();
+        ended.iter().all(|link| begun.contains(&link))
+    };
     match (end, begun) {
         (Heal(ended), Cut(begun)) | (Release(ended), Hold(begun)) => within(ended, begun),
         (Loss(ended, _), Loss(begun, _)) | (Lag(ended, _), Lag(begun, _)) => within(ended, begun),

@@ -109,7 +109,27 @@ fn parse_and_execute(
         None => Ok(invocation),
     };
     command.iter_mut().for_each(chapters::resolve_in);
-    resolved.and_then(|invocation| dispatch(invocation, command, ascii)).unwrap_or_else(|error| error.print(color))
+
+    let doing = command.as_ref().and_then(work_of);
+    let execute = || resolved.and_then(|invocation| dispatch(invocation, command, ascii));
+    let result = match doing {
+        Some(doing) => progress::with_default_progress(doing, execute),
+        None => execute(),
+    };
+    result.unwrap_or_else(|error| error.print(color))
+}
+
+/// Says what a command does, if it can take seconds without counting anything.
+fn work_of(command: &arguments::Command) -> Option<&'static str> {
+    use arguments::Command::*;
+    match command {
+        Run(_) | Replay(_) | Judge(_) | Stats(_) | CheckHistory(_) => Some("judging and explaining the run"),
+        Why(_) | WhyNot(_) => Some("looking for the reasons"),
+        Diff(_) => Some("comparing the runs"),
+        Shrink(_) => Some("repeating the run"),
+        Compare(_) => Some("measuring"),
+        _ => None,
+    }
 }
 
 /// Executes a command. Only a command that runs protocols starts the user's programs.

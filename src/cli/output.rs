@@ -16,6 +16,7 @@ pub struct StandardOutput;
 
 impl Write for StandardOutput {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        crate::progress::make_room(io::stdout().is_terminal());
         let mut out = io::stdout().lock();
         match out.write_all(bytes).and_then(|()| out.flush()) {
             Err(error) if error.kind() != ErrorKind::BrokenPipe => Err(error),
@@ -53,6 +54,7 @@ pub fn medium(color: Color, is_ascii: bool) -> Medium {
 /// Prints a line to standard error. Unlike `eprintln!`, it does not panic if that is closed or full.
 macro_rules! message {
     ($($arguments:tt)*) => {{
+        $crate::progress::make_room(false);
         let _ = std::io::Write::write_fmt(&mut std::io::stderr(), format_args!("{}\n", format_args!($($arguments)*)));
     }};
 }

@@ -87,18 +87,7 @@ impl Progress {
 
     /// Keeps the line's time running during work that reports seldom, and erases the line afterwards.
     pub fn ticking<R>(&self, work: impl FnOnce() -> R) -> R {
-        let (running, ended) = std::sync::mpsc::channel::<()>();
-        let result = std::thread::scope(|scope| {
-            // Without this thread, only the time stands still.
-            _ = std::thread::Builder::new().spawn_scoped(scope, move || {
-                while ended.recv_timeout(10 * REDRAW) == Err(std::sync::mpsc::RecvTimeoutError::Timeout) {
-                    self.draw(None);
-                }
-            });
-            // The thread ends when this is dropped, also after a panic.
-            let _running = running;
-            work()
-        });
+        let result = with_ticks(|| self.draw(None), work);
         self.clear_if_drawn();
         result
     }
@@ -149,10 +138,78 @@ fn rounded(seconds: f64) -> String {
 
 /// Replaces the terminal's current line. The text is cut to fit, because a line that wraps cannot be replaced.
 fn overwrite(text: &str) {
+    if let Ok(mut line) = LINE.lock() {
+        *line = Line { drawn: Some(Instant::now()), is_default: false, ..*line };
+        write_line(text);
+    }
+}
+
+fn write_line(text: &str) {
     let size = terminal_size::terminal_size();
     let room = size.map_or(80, |(width, _)| usize::from(width.0)).saturating_sub(1);
     let line = format!("\r{:room$}\r{}", "", pessimist_trace::cut(text, room, ".."));
     let _ = std::io::stderr().write_all(line.as_bytes());
+}
+
+/// The state of the terminal's current line.
+#[derive(Clone, Copy)]
+struct Line {
+    /// When some work has last shown its own progress there.
+    drawn: Option<Instant>,
+    /// Whether it has the text of [`with_default_progress`].
+    is_default: bool,
+    /// Whether the command has begun to print its result. It may then wait for the user, so no further time is shown.
+    has_result: bool,
+}
+
+static LINE: Mutex<Line> = Mutex::new(Line { drawn: None, is_default: false, has_result: false });
+
+/// The time for which a command may work without a sign. Our choice.
+const LONGEST_SILENCE: Duration = Duration::from_millis(700);
+
+/// Runs a command. Whenever it has been silent for a while, shows what it does and for how long, until it prints its result.
+pub fn with_default_progress<R>(doing: &str, command: impl FnOnce() -> R) -> R {
+    let bar = Progress::open_ended();
+    if bar.shown.is_none() {
+        return command();
+    }
+
+    let tick = || {
+        let Ok(mut line) = LINE.lock() else { return };
+        if !line.has_result && line.drawn.unwrap_or(bar.start).elapsed() >= LONGEST_SILENCE {
+            line.is_default = true;
+            write_line(&bar.line(&format!("{doing}; Ctrl-C stops"), bar.seconds()));
+        }
+    };
+    let result = with_ticks(tick, command);
+    make_room(false);
+    result
+}
+
+/// Erases the text of [`with_default_progress`], because other output follows.
+pub fn make_room(is_result: bool) {
+    let Ok(mut line) = LINE.lock() else { return };
+    line.has_result |= is_result;
+    if std::mem::take(&mut line.is_default) {
+        line.drawn = Some(Instant::now());
+        write_line("");
+    }
+}
+
+/// Calls `tick` twice a second during some work.
+fn with_ticks<R>(tick: impl Fn() + Send, work: impl FnOnce() -> R) -> R {
+    let (running, ended) = std::sync::mpsc::channel::<()>();
+    std::thread::scope(|scope| {
+        // Without this thread, only the time stands still.
+        _ = std::thread::Builder::new().spawn_scoped(scope, move || {
+            while ended.recv_timeout(10 * REDRAW) == Err(std::sync::mpsc::RecvTimeoutError::Timeout) {
+                tick();
+            }
+        });
+        // The thread ends when this is dropped, also after a panic.
+        let _running = running;
+        work()
+    })
 }
 
 /// The signal handler itself sets this. Ctrl-C also ends child processes, and their failure must not be noticed before its cause.

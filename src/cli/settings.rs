@@ -8,7 +8,7 @@ use crate::prepared_run::changes::{sets_end, with_changes_for_all_seeds};
 use clap::{Args, FromArgMatches};
 use pessimist_explore::is_ignored_by_search;
 use pessimist_kernel::{Action, LinkSelector, Rule};
-use pessimist_node::SimSpan;
+use pessimist_node::{Cluster, SimSpan};
 use pessimist_scenario::{
     DRIFT, MAIN_GROUP, Override, Registry, Scenario, fraction_with_unit, in_millionths, setting_path, with_overrides,
 };
@@ -93,15 +93,17 @@ pub struct Settings {
     given: Vec<Setting>,
     /// The changes of `--but` that apply to every seed. A command on one run has its own, which can name events.
     changes: Vec<String>,
+    /// Whether the command records no run, so that a cluster may be large.
+    allows_large_clusters: bool,
 }
 
-/// A setting with several values, of which `compare` draws a curve.
-pub struct ValueList {
-    /// The name of the setting, such as `loss`.
-    pub name: String,
-    /// Each value as the user typed it, and all settings with that value in place of the list.
-    pub values: Vec<(String, Settings)>,
-    /// The settings without the list.
+/// The settings with several values, of which `compare` draws a curve. They vary together.
+pub struct ValueLists {
+    /// The name of each such setting, such as `loss`, with its values as the user typed them.
+    pub lists: Vec<(String, Vec<String>)>,
+    /// For each position in the lists, all settings with those values in place of the lists.
+    pub points: Vec<Settings>,
+    /// The settings without the lists.
     pub others: Settings,
 }
 
@@ -120,7 +122,8 @@ impl Settings {
             Command::Shrink(shrink) => (&shrink.settings, Vec::new()),
             _ => return Settings::default(),
         };
-        Settings { changes, ..Settings::from_options(options.clone()) }
+        let allows_large_clusters = matches!(command, Command::Sweep(_) | Command::Compare(_));
+        Settings { changes, allows_large_clusters, ..Settings::from_options(options.clone()) }
     }
 
     fn from_options(options: SettingOptions) -> Self {
@@ -135,7 +138,7 @@ impl Settings {
         });
         let named = options.set.into_iter().map(|(name, value)| Setting { name, short_for: None, value });
 
-        Settings { given: short.chain(named).collect(), changes: Vec::new() }
+        Settings { given: short.chain(named).collect(), ..Settings::default() }
     }
 
     /// Adds the options in the printed name of a run, such as ` --loss 20% --nodes 5`.
@@ -148,6 +151,11 @@ impl Settings {
 
         self.given.splice(..0, Settings::from_options(parsed).given);
         Ok(())
+    }
+
+    /// Returns settings for the same command that change nothing.
+    pub fn cleared(&self) -> Settings {
+        Settings { allows_large_clusters: self.allows_large_clusters, ..Settings::default() }
     }
 
     pub fn has_loss(&self) -> bool {
@@ -179,31 +187,36 @@ impl Settings {
         Some(settings)
     }
 
-    /// Returns the setting that has a list of values, if there is one. Two lists are refused.
-    pub fn list(&self) -> Result<Option<ValueList>, CliError> {
-        let mut lists = self.given.iter().enumerate().filter(|(_, setting)| setting.values().len() > 1);
-        let Some((index, setting)) = lists.next() else { return Ok(None) };
-        if let Some((_, second)) = lists.next() {
-            let (first, second) = (&setting.name, &second.name);
+    /// Returns the settings that have lists of values, if there are any. Lists of different lengths are refused.
+    pub fn lists(&self) -> Result<Option<ValueLists>, CliError> {
+        let (lists, single): (Vec<&Setting>, Vec<&Setting>) = self.given.iter().partition(|it| it.values().len() > 1);
+        let Some(first) = lists.first() else { return Ok(None) };
+
+        let count = first.values().len();
+        if let Some(other) = lists.iter().find(|other| other.values().len() != count) {
+            let (first, other, length) = (&first.name, &other.name, other.values().len());
             return Err(CliError::usage(format!(
-                "expected one list of values, found two: for {first} and for {second}\n\
-                 A curve has one axis. Give {second} one value, and run compare again for each other value."
+                "expected lists of one length, found {count} values for {first} and {length} for {other}\n\
+                 A curve has one axis, so lists vary together. To try each pair, run compare once for each value of {other}."
             )));
         }
+        lists.iter().copied().try_for_each(refuse_mixed_shares)?;
 
-        refuse_mixed_shares(setting)?;
-
-        let with_value = |value: &str| {
-            let mut settings = self.clone();
-            value.clone_into(&mut settings.given[index].value);
-            (value.to_owned(), settings)
+        let point = |index: usize| {
+            let at_index = |setting: &Setting| {
+                let values = setting.values();
+                let value = if values.len() > 1 { values[index] } else { &setting.value };
+                Setting { value: value.to_owned(), ..setting.clone() }
+            };
+            Settings { given: self.given.iter().map(at_index).collect(), ..self.clone() }
         };
-        let mut others = self.clone();
-        others.given.remove(index);
-        Ok(Some(ValueList {
-            others,
-            name: setting.name.clone(),
-            values: setting.values().into_iter().map(with_value).collect(),
+        Ok(Some(ValueLists {
+            lists: lists
+                .iter()
+                .map(|it| (it.name.clone(), it.values().into_iter().map(str::to_owned).collect()))
+                .collect(),
+            points: (0..count).map(point).collect(),
+            others: Settings { given: single.into_iter().cloned().collect(), ..self.clone() },
         }))
     }
 
@@ -228,6 +241,15 @@ impl Settings {
             if scenario.plan.cluster.len() > nodes && scenario.plan.rules.iter().any(has_sides) {
                 invocation.note_new_nodes();
             }
+        }
+        // A change is tried on a recorded run.
+        if scenario.plan.cluster.is_large() && !(self.allows_large_clusters && self.changes.is_empty()) {
+            let (most, count) = (Cluster::MAX_RECORDED_NODES, scenario.plan.cluster.len());
+            return Err(CliError::usage(format!(
+                "this command takes at most {most} nodes, and {called} has {count}\n\
+                 Add  --nodes {most}  or fewer. Only sweep and compare take up to {}, with faults in the scenario and not in --but.",
+                Cluster::MAX_NODES
+            )));
         }
         if !self.changes.is_empty() {
             scenario = with_changes_for_all_seeds(invocation, called, scenario, &self.changes)?;

@@ -242,6 +242,10 @@ impl Data {
         }
     }
 
+    pub(crate) fn number(&self) -> Option<Number> {
+        if let Data::Number(number) = self.amount()? { Some(number) } else { None }
+    }
+
     pub(crate) fn negated(&self) -> Option<Data> {
         match self.amount()? {
             _ if self.is_absent() => Some(self.clone()),

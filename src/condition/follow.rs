@@ -2,9 +2,10 @@
 
 use crate::evaluation::Evaluation;
 use crate::known::Subject;
+use crate::syntax::Statement;
 use crate::tracker::Tracker;
 use crate::world::{Constants, Value};
-use crate::{Condition, Data, Evidence, Known, Need, Possible};
+use crate::{Condition, Data, Evidence, Known, Need, Number, Possible};
 use pessimist_node::{
     Badge, Cluster, Datum, Event, EventId, Fact, Fault, Log, Node, NodeId, Operation, SimTime, SortedSet, What,
     starts_late,
@@ -46,6 +47,8 @@ pub struct Observed {
     /// run. Unless the condition is true at the end, the last step has its last values.
     pub steps: Result<Vec<Step>, String>,
     pub evidence: Evidence,
+    /// For a [count](Condition::parse_count), its value at the end of the run.
+    pub last_count: Option<Number>,
 }
 
 impl Observed {
@@ -271,7 +274,8 @@ impl Follower {
         }
 
         timeline.evidence.add_declared(&timeline.condition, &self.known);
-        Observed { condition: timeline.condition, steps: Ok(steps), evidence: timeline.evidence }
+        let last_count = timeline.count();
+        Observed { condition: timeline.condition, steps: Ok(steps), evidence: timeline.evidence, last_count }
     }
 
     /// Returns everything that has a value in a condition, as it is written and with its present value. Of the nodes that a variable
@@ -324,6 +328,15 @@ impl Timeline {
         if self.steps.last().is_none_or(|last| last.holds != holds) {
             let step = self.step(event, time, holds);
             self.steps.push(step);
+        }
+    }
+
+    /// Returns the number on the left side, if the condition is a single comparison.
+    fn count(&mut self) -> Option<Number> {
+        let Statement::Compare(comparison) = &self.condition.statement else { return None };
+        match Evaluation::new(&mut self.tracker.world, &mut Constants).cases(&comparison.left).pop()? {
+            (_, Value::Is(value)) => value.number(),
+            _ => None,
         }
     }
 

@@ -42,7 +42,7 @@ impl Number {
         Number { whole: value as i128, rest: if value < 0.0 { -size } else { size } }
     }
 
-    fn float(self) -> f64 {
+    pub fn float(self) -> f64 {
         self.whole as f64 + f64::from_bits(self.rest.unsigned_abs()).copysign(self.rest as f64)
     }
 }

@@ -68,6 +68,7 @@ pub use grading::submissions::{Copies, HandedIn, Submission, Unmarked};
 pub use grading::{exam, examiner, inspection, memo, oral_exam};
 pub use lab::proofs::{CONDITIONS, PROGRAM_CONDITIONS, first_conditions};
 pub use lab::{Command, EFFORT, Explored, Finding, Hints, Kinds, Lab, Ran, compare, facts, is_prediction, save_file};
+pub use programs::exercise_sheet::sheet_tests;
 pub use programs::files::{FilesInMemory, with_files_in_memory};
 pub use programs::folder::{SETTINGS, Settings, is_program, program_sources};
 pub use programs::misnamed::misnamed_files;

@@ -4,6 +4,7 @@
 
 use crate::clocks::discipline::Tick;
 use crate::network::links::{LinkState, Wiring};
+use crate::network::pairs::PairTable;
 use crate::plan::{Plan, RuleId};
 use crate::queue::Queue;
 use crate::random::pool::Pool;
@@ -24,7 +25,7 @@ pub struct Environment {
     pub agenda: Queue<ControlAction>,
     /// Number of clock maintenance tasks in the agenda that repeat for ever: see [`Tick::goes_on`].
     pub upkeep: usize,
-    pub links: CopyOnWrite<Vec<LinkState>>,
+    pub links: CopyOnWrite<PairTable<LinkState>>,
     pub in_force: InForce,
     /// The faults that rules have caused so far, and their ends.
     pub occurrences: Log<Occurrence>,
@@ -80,7 +81,7 @@ impl Environment {
             now: SimTime::ZERO,
             agenda,
             upkeep: 0,
-            links: vec![LinkState::default(); nodes * nodes].into(),
+            links: PairTable::new(nodes).into(),
             in_force: InForce::default(),
             occurrences: Log::new(),
             rules: vec![RuleState::default(); plan.rules.len()],

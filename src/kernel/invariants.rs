@@ -59,14 +59,14 @@ impl<N: Node> World<N> {
 impl Environment {
     /// Computes the state of all links afresh, and compares it with the state that the kernel has updated fault by fault.
     fn assert_links_agree(&self) {
-        let without_faults = |link: &LinkState| LinkState { last_arrival: link.last_arrival, ..LinkState::default() };
-        let mut expected: Vec<LinkState> = self.links.iter().map(without_faults).collect();
+        let mut expected = (*self.links).clone();
+        expected.change_all(|link| *link = LinkState { last_arrival: link.last_arrival, ..LinkState::default() });
 
         for setting in [Setting::Cut, Setting::Held, Setting::Loss, Setting::Lag] {
             for entry in self.in_force.of(setting) {
                 let links = fault_links(&entry.fault).expect("these settings belong to links");
                 for &(from, to) in links.iter() {
-                    expected[self.wiring.index(from, to)].apply(&entry.fault);
+                    expected.get_mut(self.wiring.index(from, to)).apply(&entry.fault);
                 }
             }
         }
@@ -118,7 +118,7 @@ mod tests {
     #[should_panic = "the links must agree with the faults in force"]
     fn a_cut_without_a_fault_is_noticed() {
         let (mut world, a, b) = world();
-        world.environment.links[0].is_cut = true;
+        world.environment.links.get_mut(0).is_cut = true;
         world.inject_fault(Fault::Hold(Links { pairs: vec![(a, b)], carrier: None }), None, false, &mut ());
     }
 

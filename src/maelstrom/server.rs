@@ -15,6 +15,9 @@ use pessimist_node::{Badge, Cluster, Fact, GuessedLog, LocalSpan, Operation, Sou
 use pessimist_program::{Read, cut};
 use serde_json::{Map, Value as Json, json};
 
+/// Minimum distance between two message ids of one server. Traces depend on it.
+const LEAST_ID_STEP: usize = 256;
+
 /// The time in which a process must answer `init`, as in Maelstrom.
 pub const SETUP_TIME: LocalSpan = LocalSpan::millis(10_000);
 
@@ -179,7 +182,7 @@ impl Server {
     /// Gives the process a message.
     fn feed(&mut self, ctx: &mut Context<'_>, config: &Config, message: &Message) -> Read<()> {
         // Maelstrom numbers all messages of a run. These numbers are unique too, as long as no node crashes.
-        let id = self.received * Cluster::MAX_NODES as u64 + ctx.me().index() as u64;
+        let id = self.received * ctx.cluster().len().max(LEAST_ID_STEP) as u64 + ctx.me().index() as u64;
         self.received += 1;
         match &config.real_time {
             Some(real_time) => {

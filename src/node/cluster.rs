@@ -4,6 +4,7 @@ use super::stable_hash::digest;
 use super::words::Words;
 use crate::{OperationId, SortedMap};
 use serde::{Serialize, Serializer};
+use std::collections::BTreeMap;
 use std::fmt;
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
@@ -63,6 +64,8 @@ pub struct Cluster(Arc<Inner>);
 struct Inner {
     names: Vec<String>,
     ids: Vec<NodeId>,
+    /// The nodes by the hashes of their names.
+    by_name: BTreeMap<u64, NodeId>,
     groups: Vec<Group>,
     group_of: Vec<usize>,
     /// For each client whose server the scenario chooses: the servers that it prefers, the best first.
@@ -99,14 +102,17 @@ pub enum ClusterError {
     /// A name has letters that cannot be shown or exported, or has the wrong length.
     #[error("{0:?} is not a valid node name; use 1 to 12 letters, digits, - and _")]
     BadName(String),
-    /// There are more nodes than a trace can number.
+    /// There are more than [`Cluster::MAX_NODES`].
     #[error("expected at most {max} nodes, found {0}", max = Cluster::MAX_NODES)]
     TooMany(usize),
 }
 
 impl Cluster {
-    /// Maximum number of nodes. The limit exists because a stamp has one counter for each pair of nodes.
-    pub const MAX_NODES: usize = 256;
+    /// Maximum number of nodes. Our choice: a run of gossip fits into the memory of a laptop.
+    pub const MAX_NODES: usize = 10_000;
+
+    /// Maximum number of nodes in a run that is recorded to be shown. Our choice: such a run keeps a counter for each pair of nodes.
+    pub const MAX_RECORDED_NODES: usize = 1000;
 
     /// Creates a cluster from its groups, each with the names of its nodes.
     pub fn new<G: Into<String>, M: AsRef<str>>(
@@ -126,7 +132,7 @@ impl Cluster {
             for member in members {
                 let member = member.as_ref();
                 let id = NodeId::new(inner.ids.len(), member);
-                if inner.ids.iter().any(|other| other.name_hash() == id.name_hash()) {
+                if inner.by_name.insert(id.name_hash(), id).is_some() {
                     return Err(ClusterError::Twice(member.to_owned()));
                 }
                 if !is_valid(member) {
@@ -162,6 +168,11 @@ impl Cluster {
         self.0.ids.len()
     }
 
+    /// Returns whether it has too many nodes for a run that is recorded.
+    pub fn is_large(&self) -> bool {
+        self.len() > Self::MAX_RECORDED_NODES
+    }
+
     /// Returns false, because a cluster has at least one node.
     pub fn is_empty(&self) -> bool {
         self.0.ids.is_empty()
@@ -190,7 +201,7 @@ impl Cluster {
 
     /// Returns the node with this name.
     pub fn find(&self, name: &str) -> Option<NodeId> {
-        self.0.names.iter().position(|other| other == name).map(|index| self.0.ids[index])
+        self.0.by_name.get(&NodeId::new(0, name).name_hash()).copied().filter(|id| self.name(*id) == name)
     }
 
     /// Returns the groups, in order.
@@ -277,13 +288,12 @@ pub fn is_contact(cluster: &Cluster, server: NodeId) -> bool {
 
 /// Returns the index of each node's group.
 pub fn group_indexes(cluster: &Cluster) -> Arc<[u16]> {
-    let index = |id: NodeId| cluster.groups().iter().position(|group| group.members.contains(&id));
-    cluster.ids().map(|id| index(id).expect("a node is in a group") as u16).collect()
+    cluster.0.group_of.iter().map(|index| *index as u16).collect()
 }
 
 /// Returns the server that a client asks first: see [`Ctx::contact`](crate::Ctx::contact).
 pub fn first_contact(cluster: &Cluster, client: NodeId, servers: &[NodeId]) -> Option<NodeId> {
-    let index = cluster.group_of(client).members.iter().position(|&peer| peer == client).unwrap_or(0);
+    let index = client.index() - cluster.group_of(client).members[0].index();
     cluster.contact(client, servers).or_else(|| servers.get(index % servers.len().max(1)).copied())
 }
 

@@ -1,8 +1,14 @@
 //! The private fields of a scenario. These are functions and no methods, because `Scenario` is public, and they are only for other layers.
 
 use crate::{Choice, MAELSTROM, Scenario, Shown};
+use pessimist_check::measures::OwnMeasure;
 use pessimist_check::{Claim, Property};
 use pessimist_condition::Condition;
+
+/// Returns the entries of the field `measures`.
+pub fn own_measures(scenario: &Scenario) -> &[OwnMeasure] {
+    &scenario.measures
+}
 
 /// Returns the conditions in the field `prove`.
 pub fn invariant(scenario: &Scenario) -> &[Condition] {

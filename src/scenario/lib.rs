@@ -50,7 +50,7 @@ pub use exclusions::{
 pub use faults::FAULTS_HELP;
 pub use fields::{
     choices, inherited_assignments, intro, invariant, is_maelstrom, is_regression_test, lesson, named_kinds,
-    only_for_searches, searched_conditions, shown, unchecked_note,
+    only_for_searches, own_measures, searched_conditions, shown, unchecked_note,
 };
 pub use language::decode::decode_body;
 pub use language::file::{FieldKind, names_of};
@@ -116,6 +116,7 @@ pub use text::{diagnostic, syntax};
 
 use diagnostic::Checked;
 use language::{decode, variant};
+use pessimist_check::measures::OwnMeasure;
 use pessimist_check::{Answer, Claim, Question};
 use pessimist_condition::Condition;
 use pessimist_kernel::{Action, Plan};
@@ -172,6 +173,7 @@ pub struct Scenario {
     choices: Vec<Vec<Choice>>,
     invariant: Vec<Condition>,
     kinds: KindNames,
+    measures: Vec<OwnMeasure>,
     prices: Option<Prices>,
     contacts: Option<Contacts>,
     show: Vec<Shown>,
@@ -270,14 +272,15 @@ impl Scenario {
         Scenario::parse(name, &text, variant)
     }
 
-    /// Returns the conditions in claims about this scenario, which its judge must [follow](pessimist_check::Judge::following).
+    /// Returns the conditions in this scenario's claims and measures, which its judge must [follow](pessimist_check::Judge::following).
     pub fn conditions(&self) -> Vec<Arc<Condition>> {
         let asked = self.questions.iter().filter_map(|question| match question {
             Question::Guess { answer: Answer::Whether(claim), .. } | Question::Judge { claim, .. } => Some(claim),
             Question::Guess { .. } => None,
         });
         let expected = self.expect.iter().chain(&self.exploration.expect).map(|expectation| &expectation.claim);
-        resolve::claims::conditions(&self.plan, expected.chain(asked))
+        let measured = self.measures.iter().map(|measure| measure.condition.clone());
+        resolve::claims::conditions(&self.plan, expected.chain(asked)).into_iter().chain(measured).collect()
     }
 
     /// Replaces the seed.
@@ -422,6 +425,7 @@ fn one(name: &str, text: &str, tree: &Node, variants: Vec<String>, variant: Opti
         choices: resolved.choices,
         invariant: resolved.invariant,
         kinds: resolved.kinds,
+        measures: resolved.measures,
         prices: resolved.prices,
         contacts: resolved.contacts,
         show: file.show.unwrap_or_default(),

@@ -1,55 +1,64 @@
-//! Staleness: how far reads lag behind writes (Bailis and others, *Probabilistically bounded staleness*, 2012).
+//! Stale reads (Bailis and others, *Probabilistically bounded staleness*, 2012).
 //!
 //! A read is *stale* if a write of its key had been acknowledged before the read began and is newer than the value that the
-//! read shows. The number of such writes is its staleness in versions. The time from the acknowledgement of the first of them
-//! until the read began is its staleness in time.
+//! read shows.
 //!
 //! A write is newer if it began after the shown one had certainly taken effect (`Shown`). With a single writer that is the
 //! order of its writes. Of two overlapping writes neither is newer, so that reads of a linearizable store are never stale.
 
 use super::Call;
 use super::shown::Shown;
-use pessimist_node::{Key, SharedSort, SimSpan, SortedSet};
+use pessimist_node::{Key, SharedSort};
+use std::collections::{BTreeMap, BTreeSet};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ReadStaleness {
     pub call: usize,
-    /// The number of newer writes that had been acknowledged when it began; 0 if it was fresh.
-    pub versions_behind: usize,
-    /// The time from the acknowledgement of the first of them until the read began, if times are known.
-    pub behind: Option<SimSpan>,
+    pub is_stale: bool,
 }
 
-/// Returns the staleness of each answered read, or an error with the reason why it cannot be judged.
+/// The acknowledged writes of one key, in the order of their ends.
+struct Acknowledged {
+    writes: Vec<usize>,
+    /// For each position, the write up to there that has begun last.
+    newest: Vec<usize>,
+}
+
+impl Acknowledged {
+    fn new(calls: &[Call], shown: &Shown<'_>, mut writes: Vec<usize>) -> Self {
+        writes.retain(|write| shown.is_acknowledged(*write) && calls[*write].ended.is_some());
+        writes.shared_sort_by_key(|write| calls[*write].ended);
+
+        let mut newest: Vec<usize> = Vec::new();
+        for &write in &writes {
+            let so_far = newest.last().filter(|so_far| calls[**so_far].invoked > calls[write].invoked);
+            newest.push(*so_far.unwrap_or(&write));
+        }
+        Acknowledged { writes, newest }
+    }
+}
+
+/// Says of each answered read whether it is stale, or returns the reason why that cannot be judged.
 pub fn staleness(calls: &[Call]) -> Result<Vec<ReadStaleness>, String> {
     let shown = Shown::new(calls)?;
+    let by_key: BTreeMap<&Key, Acknowledged> =
+        shown.keys().map(|(key, writes)| (key, Acknowledged::new(calls, &shown, writes))).collect();
+
     let mut reads = Vec::new();
-    for (key, writes) in shown.keys() {
-        let acknowledged: Vec<usize> = writes.into_iter().filter(|write| shown.is_acknowledged(*write)).collect();
-        let of_key = shown.reads().filter(|(read, it)| shown.key(*read) == Some(key) && it.foreign.is_none());
-        for (call, reading) in of_key.filter(|(read, _)| calls[*read].op.is_read()) {
-            let began = calls[call].invoked;
-            let there: SortedSet<usize> = reading.writes.iter().copied().collect();
-            let newer = acknowledged.iter().filter(|write| {
-                let is_missing = match shown.is_list(key) {
-                    true => !there.contains(write),
-                    false => shown.is_behind(reading, **write),
-                };
-                is_missing && calls[**write].ended.is_some_and(|end| end < began)
-            });
-            let newer: Vec<usize> = newer.copied().collect();
-            let first = newer.iter().filter_map(|write| calls[*write].ended?.time).min();
-            let behind = began.time.zip(first).map(|(began, first)| began.since(first));
-            reads.push(ReadStaleness { call, versions_behind: newer.len(), behind });
-        }
+    for (call, reading) in shown.reads().filter(|(read, it)| calls[*read].op.is_read() && it.foreign.is_none()) {
+        let Some(key) = shown.key(call) else { continue };
+        let is_earlier = |write: &usize| calls[*write].ended.is_some_and(|end| end < calls[call].invoked);
+
+        let is_stale = by_key.get(key).is_some_and(|all| {
+            let earlier = all.writes.partition_point(is_earlier);
+            if shown.is_list(key) {
+                let there = reading.writes.iter().filter(|write| shown.is_acknowledged(**write) && is_earlier(write));
+                return BTreeSet::from_iter(there).len() < earlier;
+            }
+            // A read that is behind any earlier write is also behind the one that has begun last.
+            all.newest[..earlier].last().is_some_and(|newest| shown.is_behind(reading, *newest))
+        });
+        reads.push(ReadStaleness { call, is_stale });
     }
-
-    let written: SortedSet<&Key> = shown.keys().map(|(key, _)| key).collect();
-    let is_unwritten = |read: usize| shown.key(read).is_some_and(|key| !written.contains(key));
-    let fresh =
-        shown.reads().filter(|(read, it)| calls[*read].op.is_read() && is_unwritten(*read) && it.foreign.is_none());
-    reads.extend(fresh.map(|(call, _)| ReadStaleness { call, versions_behind: 0, behind: None }));
-
-    reads.shared_sort_by_key(|read| read.call);
     Ok(reads)
 }

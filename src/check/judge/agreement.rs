@@ -131,4 +131,9 @@ impl Doubts {
         let open = self.open.values().map(|since| now.time.since(since.time));
         open.fold(self.longest, SimSpan::max)
     }
+
+    /// Returns whether the longest doubt still lasts.
+    pub fn is_longest_open(&self, now: Moment) -> bool {
+        self.open.values().any(|since| now.time.since(since.time) >= self.longest)
+    }
 }

@@ -39,13 +39,7 @@ struct Stamped {
 
 impl Causality {
     pub fn new(nodes: usize) -> Self {
-        let none = CopyOnWrite::from(vec![vec![0; nodes]; nodes]);
-        Causality {
-            past: none.clone(),
-            before_handler: none,
-            stamps: vec![vec![]; nodes].into(),
-            ..Causality::default()
-        }
+        Causality { stamps: vec![vec![]; nodes].into(), ..Causality::default() }
     }
 
     /// Returns whether some node stamps its events with vectors.
@@ -56,6 +50,9 @@ impl Causality {
     /// Starts tracking, if it has not started yet. The current fact of this node is the first that matters.
     fn begin(&mut self, node: NodeId) {
         if !std::mem::replace(&mut self.has_begun, true) {
+            let nodes = self.stamps.len();
+            self.past = vec![vec![0; nodes]; nodes].into();
+            self.before_handler = self.past.clone();
             self.past[node.index()][node.index()] = 1;
         }
     }

@@ -8,6 +8,7 @@
 //! states that differ only in their past must be equal.
 
 pub mod agreement;
+mod ancestry;
 pub mod authority;
 pub mod broadcast;
 pub mod clocks;

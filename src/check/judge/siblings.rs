@@ -27,12 +27,15 @@
 //! "Still there" means on some node. Example: two writes overlap, and a third begins while the dropped one is still on a
 //! replica that has not received the other. Then the third has overwritten both.
 
+use super::ancestry::Ancestry;
 use crate::history::{Ending, History, Moment, OperationHistory};
 use crate::property::Property;
 use crate::replicas::holdings::shows;
 use crate::violation::{Context, Violation};
-use pessimist_node::{Cluster, Datum, Key, Log, NodeId, Op, OperationId, SortedMap, SortedSet};
+use pessimist_node::{Cluster, Datum, EventId, Key, Log, NodeId, Op, OperationId, SortedMap, SortedSet};
 use pessimist_trace::called;
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Bound::{Excluded, Unbounded};
 use std::sync::Arc;
 
 type Value = (Key, Datum);
@@ -40,14 +43,13 @@ type Value = (Key, Datum);
 /// The writes of a run with the values that their writers had seen, and the values that nodes hold.
 #[derive(Clone, Debug, Default)]
 pub struct Writes {
-    /// For each written value: all values that its writer had seen, directly or through other writers.
-    seen: SortedMap<Value, SortedSet<Datum>>,
-    /// All values that any node has ever held.
-    held_once: SortedSet<Value>,
+    ancestries: BTreeMap<Key, Ancestry>,
+    /// For each key, all values that any node has ever held.
+    held_once: BTreeMap<Key, BTreeSet<Datum>>,
     /// For each node and key: the values that it holds, and the moment of their last change.
-    held: SortedMap<(NodeId, Key), (Moment, Vec<Datum>)>,
+    held: BTreeMap<(NodeId, Key), (Moment, Vec<Datum>)>,
     /// For each value: the last moment at which a node dropped it.
-    gone: SortedMap<Value, Moment>,
+    gone: BTreeMap<Value, Moment>,
     /// The nodes that are supposed to hold a key, if that was declared.
     pub owners: SortedMap<Key, Arc<[NodeId]>>,
     /// For each key, the writes that may replace every finished write ("last write wins").
@@ -67,15 +69,16 @@ pub struct Storing {
 
 impl Writes {
     pub fn boot(&mut self, at: Moment, node: NodeId) {
-        let forgotten: Vec<Key> =
-            self.held.keys().filter(|(holder, _)| *holder == node).map(|(_, key)| key.clone()).collect();
-        forgotten.into_iter().for_each(|key| self.hold(at, node, key, Vec::new()));
-        self.held.retain(|(holder, _), _| *holder != node);
+        let own = self.held.range((node, Key::from(""))..).take_while(|((holder, _), _)| *holder == node);
+        for key in Vec::from_iter(own.map(|((_, key), _)| key.clone())) {
+            self.hold(at, node, key.clone(), Vec::new());
+            self.held.remove(&(node, key));
+        }
     }
 
     /// Sets the values of a key that a node holds from now on.
     fn hold(&mut self, at: Moment, node: NodeId, key: Key, values: Vec<Datum>) {
-        self.held_once.extend(values.iter().map(|value| (key.clone(), value.clone())));
+        self.held_once.entry(key.clone()).or_default().extend(values.iter().cloned());
         let (_, before) = self.held.insert((node, key.clone()), (at, values.clone())).unwrap_or((at, Vec::new()));
         let gone = before.into_iter().filter(|value| !values.contains(value));
         self.gone.extend(gone.map(|value| ((key.clone(), value), at)));
@@ -87,7 +90,12 @@ impl Writes {
     }
 
     fn has_seen(&self, key: &Key, later: &Datum, earlier: &Datum) -> bool {
-        self.seen.get(&(key.clone(), later.clone())).is_some_and(|seen| seen.contains(earlier))
+        self.ancestries.get(key).is_some_and(|ancestry| ancestry.has_seen(later, earlier))
+    }
+
+    /// Returns whether the writer of a value has declared what it had seen.
+    fn is_declared(&self, key: &Key, value: &Datum) -> bool {
+        self.ancestries.get(key).is_some_and(|ancestry| ancestry.has_write_of(value))
     }
 
     /// Records that a client writes or deletes a key after it has seen these values.
@@ -100,9 +108,7 @@ impl Writes {
         if overwrites {
             self.overwriting.entry(key.clone()).or_default().push(operation);
         }
-        let before = values.iter().filter_map(|known| self.seen.get(&(key.clone(), known.clone())));
-        let all: SortedSet<Datum> = before.flatten().chain(values).cloned().collect();
-        self.seen.entry((key, value)).or_default().extend(all);
+        self.ancestries.entry(key).or_default().add(value, values);
     }
 
     /// Checks *SiblingsConcurrent*: of two values that a node holds, neither writer had seen the other's.
@@ -119,7 +125,7 @@ impl Writes {
                     .saw(format!("{me} holds {} values of {key} in {}", values.len(), at.event))
             });
         }
-        if values.iter().any(|value| self.seen.contains_key(&(key.clone(), value.clone()))) {
+        if values.iter().any(|value| self.is_declared(key, value)) {
             context.evidence.judged(Property::SiblingsConcurrent);
         }
         if self.held(node, key).is_some_and(|(_, before)| before.iter().any(|value| !values.contains(value))) {
@@ -142,7 +148,7 @@ impl Writes {
             Op::Put(key, _) if self.overwriting.get(key).is_some_and(|writes| writes.contains(&first.id)) => {
                 "no node holds it at the end, and no write that began after it replaced it"
             }
-            Op::Put(key, value) if self.seen.contains_key(&(key.clone(), value.clone())) => {
+            Op::Put(key, value) if self.is_declared(key, value) => {
                 "no node holds it at the end, and it was not shown to any later writer"
             }
             _ => "no node holds it at the end, nor any later write",
@@ -187,8 +193,8 @@ impl Writes {
         for ((_, key), (_, values)) in &self.held {
             held.entry(key).or_default().extend(values);
         }
-        // For each key: the operations that may have written a present value, or removed an absent one.
-        let mut later: SortedMap<&Key, Vec<&OperationHistory>> = SortedMap::new();
+        // For each key, the last end of the operations that may have written a present value, or removed an absent one.
+        let mut last_ends: BTreeMap<&Key, EventId> = BTreeMap::new();
         for operation in history.operations().filter(|operation| operation.ending != Ending::Failed) {
             let Some(key) = operation.op.key() else { continue };
             let is_there = |value| held.get(key).is_some_and(|values| values.contains(value));
@@ -198,19 +204,21 @@ impl Writes {
                 _ => false,
             };
             if counts {
-                later.entry(key).or_default().push(operation);
+                let last = last_ends.entry(key).or_insert(EventId(0));
+                *last = certain_end(operation).max(*last);
             }
         }
-        let declared: SortedSet<&Key> = self.changes.iter().map(|storing| &storing.key).collect();
+        let replacements: BTreeMap<&Key, Replacements> =
+            self.ancestries.iter().map(|(key, ancestry)| (key, self.replacements(history, key, ancestry))).collect();
+        let declared: BTreeSet<&Key> = self.changes.iter().map(|storing| &storing.key).collect();
         let nothing = SortedSet::new();
         let is_kept = |write: &&OperationHistory| {
             let (Op::Put(key, value) | Op::Append(key, value) | Op::Cas { key, new: value, .. }) = &write.op else {
                 return true;
             };
             let here = held.get(key).unwrap_or(&nothing);
-            let declares = self.seen.contains_key(&(key.clone(), value.clone()));
-            let may_follow_in =
-                |key: &Key| later.get(key).into_iter().flatten().any(|other| !has_ended_before(other, write));
+            let declares = self.is_declared(key, value);
+            let may_follow_in = |key: &Key| last_ends.get(key).is_some_and(|end| *end >= write.invoked.event);
             let may_follow = || may_follow_in(key);
             let may_be_deleted =
                 || matches!(value, Datum::Text(text) if may_follow_in(&format!("{key}/{text}").into()));
@@ -222,36 +230,48 @@ impl Writes {
                     here.iter().any(|held| *held == value || has_it(held)) || may_follow() || may_be_deleted()
                 }
                 _ if here.contains(value) => true,
-                _ if declares => self.is_replaced(history, write, key, value),
+                _ if declares => self.is_replaced(&replacements[key], write, key, value),
                 _ => may_follow(),
             }
         };
         history.acknowledged_writes().filter(|write| !is_kept(write)).collect()
     }
 
-    /// Returns whether a missing write was replaced: by a write whose writer had seen it, or by an overwriting one that began
-    /// when this one was finished and still there. A deletion counts without proof that a node has held it, because it leaves
-    /// no value.
-    fn is_replaced(&self, history: &History, write: &OperationHistory, key: &Key, value: &Datum) -> bool {
-        let has_seen = |later: &Datum| self.has_seen(key, later, value);
-        let held = self.held_once.range((key.clone(), Datum::Absent)..).take_while(|(of, _)| of == key);
-        if has_seen(&Datum::Absent) || held.map(|(_, later)| later).any(has_seen) {
-            return true;
+    /// Collects the writes of a key that have taken effect. A deletion counts without proof that a node has held it, because it leaves no
+    /// value.
+    fn replacements<'a>(&self, history: &History, key: &Key, ancestry: &'a Ancestry) -> Replacements<'a> {
+        let held = self.held_once.get(key);
+        let took_effect = |write: &&OperationHistory| match &write.op {
+            Op::Put(_, value) if *value != Datum::Absent => held.is_some_and(|held| held.contains(value)),
+            _ => write.ending != Ending::Failed,
+        };
+        let overwriting = self.overwriting.get(key).into_iter().flatten().filter_map(|id| history.operation(*id));
+
+        Replacements {
+            seen: ancestry.seen_by(held.into_iter().flatten().chain([&Datum::Absent])),
+            overwrites: overwriting.filter(took_effect).map(|write| write.invoked.event).collect(),
         }
-        let Some(gone) = self.gone.get(&(key.clone(), value.clone())) else { return false };
-        let later = self.overwriting.get(key).into_iter().flatten();
-        later.filter_map(|later| history.operation(*later)).any(|later| {
-            let took_effect = match &later.op {
-                Op::Put(_, value) if *value != Datum::Absent => {
-                    self.held_once.contains(&(key.clone(), value.clone()))
-                }
-                _ => later.ending != Ending::Failed,
-            };
-            took_effect && has_ended_before(write, later) && later.invoked < *gone
-        })
+    }
+
+    /// Returns whether a missing write was replaced: by a write whose writer had seen it, or by an overwriting one that began
+    /// when this one was finished and still there.
+    fn is_replaced(&self, by: &Replacements<'_>, write: &OperationHistory, key: &Key, value: &Datum) -> bool {
+        let next = by.overwrites.range((Excluded(certain_end(write)), Unbounded)).next();
+        let gone = self.gone.get(&(key.clone(), value.clone()));
+        by.seen.contains(value) || next.zip(gone).is_some_and(|(next, gone)| *next < gone.event)
     }
 }
 
-fn has_ended_before(one: &OperationHistory, other: &OperationHistory) -> bool {
-    matches!(one.ending, Ending::Ok(_)) && one.ended.is_some_and(|ended| ended < other.invoked)
+/// The writes of one key that can replace others.
+struct Replacements<'a> {
+    /// The values that their writers had seen.
+    seen: BTreeSet<&'a Datum>,
+    /// The beginnings of those that overwrite every finished write.
+    overwrites: BTreeSet<EventId>,
+}
+
+/// Returns the event after which an operation takes no effect. One without the answer "ok" can take effect at any later time.
+fn certain_end(operation: &OperationHistory) -> EventId {
+    let end = operation.ended.filter(|_| matches!(operation.ending, Ending::Ok(_)));
+    end.map_or(EventId(u32::MAX), |end| end.event)
 }

@@ -2,10 +2,8 @@
 //!
 //! So do the claims of a scenario: each figure that a comparison shows can be expected under the same name.
 
-use super::interval::{self, Interval};
-use super::{Measures, Tally};
+use super::{Measures, Reading, Tally};
 use crate::claim::Measure;
-use crate::judge::Judge;
 use pessimist_node::SimSpan;
 use pessimist_trace::{count_of, long_span};
 
@@ -13,20 +11,35 @@ pub struct Figure {
     pub name: &'static str,
     /// Its label for users, with the unit.
     pub words: &'static str,
-    kind: Kind,
+    pub(super) kind: Kind,
     /// The same figure in a scenario's claims. `None` for shares of runs, which say nothing about one run.
     measure: Option<Measure>,
-    /// Computes its value for one run; `None` if the run does not show it. For a share: 1 if it happened, otherwise 0.
-    pub value: fn(&Measures) -> Option<f64>,
+    /// Computes its value for one run, unless it is a latency.
+    compute: fn(&Measures) -> Option<f64>,
 }
 
-enum Kind {
+pub(super) enum Kind {
     /// Summarized by the mean over runs. The number is the largest possible value.
     Mean(f64),
-    /// A latency, summarized by the mean too. It may repeat an earlier figure: with few answers, p99 is the maximum.
-    Latency,
+    /// A percentile, in thousandths, of the latencies of all runs.
+    Latency(Access, u64),
     /// Summarized by the percentage of runs in which it happened.
     Share,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Access {
+    Read,
+    Write,
+}
+
+impl Access {
+    pub fn tally(self, run: &Measures) -> &Tally {
+        match self {
+            Access::Read => &run.reads,
+            Access::Write => &run.writes,
+        }
+    }
 }
 
 const NO_LIMIT: f64 = f64::INFINITY;
@@ -43,14 +56,15 @@ pub const FIGURES: &[Figure] = &[
         percent(run.reads.unknown + run.writes.unknown, run.asked())
     }),
     Figure::measured("longest_silence_ms", Measure::LongestSilenceMs, NUMBER, |run| run.silence.map(millis)),
-    Figure::measured("write_p50_ms", Measure::WriteP50Ms, Kind::Latency, |run| latency(&run.writes, 500)),
-    Figure::measured("write_p99_ms", Measure::WriteP99Ms, Kind::Latency, |run| latency(&run.writes, 990)),
-    Figure::measured("write_max_ms", Measure::WriteMaxMs, Kind::Latency, |run| latency(&run.writes, 1000)),
-    Figure::measured("read_p50_ms", Measure::ReadP50Ms, Kind::Latency, |run| latency(&run.reads, 500)),
-    Figure::measured("read_p99_ms", Measure::ReadP99Ms, Kind::Latency, |run| latency(&run.reads, 990)),
-    Figure::measured("read_max_ms", Measure::ReadMaxMs, Kind::Latency, |run| latency(&run.reads, 1000)),
-    // Only the judge of the run knows it: see `Judge::figures`.
-    Figure::measured("requests_per_operation", Measure::RequestsPerOperation, NUMBER, |_| None),
+    Figure::latency("write_p50_ms", Measure::WriteP50Ms, Access::Write, 500),
+    Figure::latency("write_p99_ms", Measure::WriteP99Ms, Access::Write, 990),
+    Figure::latency("write_max_ms", Measure::WriteMaxMs, Access::Write, 1000),
+    Figure::latency("read_p50_ms", Measure::ReadP50Ms, Access::Read, 500),
+    Figure::latency("read_p99_ms", Measure::ReadP99Ms, Access::Read, 990),
+    Figure::latency("read_max_ms", Measure::ReadMaxMs, Access::Read, 1000),
+    Figure::measured("requests_per_operation", Measure::RequestsPerOperation, NUMBER, |run| {
+        ratio(run.requests?, run.asked())
+    }),
     Figure::measured("messages_per_operation", Measure::MessagesPerOperation, NUMBER, |run| {
         ratio(run.messages, run.asked())
     }),
@@ -60,14 +74,14 @@ pub const FIGURES: &[Figure] = &[
     }),
     Figure::measured("writes_lost", Measure::LostWrites, NUMBER, |run| run.lost.map(|lost| lost as f64)),
     Figure {
-        value: |run| run.lost.map(happened),
+        compute: |run| run.lost.map(happened),
         ..Figure::share("runs_that_lost_percent", "runs with lost writes %")
     },
     Figure::measured("stale_reads_percent", Measure::StaleReadsPercent, PERCENTAGE, |run| {
         run.stale.and_then(|(stale, reads)| percent(stale, reads))
     }),
     Figure {
-        value: |run| run.stale.map(|(stale, _)| happened(stale)),
+        compute: |run| run.stale.map(|(stale, _)| happened(stale)),
         ..Figure::share("runs_with_stale_reads_percent", "runs with stale reads %")
     },
 ];
@@ -92,24 +106,33 @@ fn latency(tally: &Tally, thousandths: u64) -> Option<f64> {
     tally.latencies.percentile(thousandths).map(millis)
 }
 
-fn millis(span: SimSpan) -> f64 {
+pub(super) fn millis(span: SimSpan) -> f64 {
     span.0 as f64 / 1e6
 }
 
 impl Figure {
     /// Creates a figure with the label that verdicts on claims use for it, too.
-    const fn measured(name: &'static str, measure: Measure, kind: Kind, value: fn(&Measures) -> Option<f64>) -> Self {
-        Figure { name, words: measure.words(), kind, measure: Some(measure), value }
+    const fn measured(
+        name: &'static str,
+        measure: Measure,
+        kind: Kind,
+        compute: fn(&Measures) -> Option<f64>,
+    ) -> Self {
+        Figure { name, words: measure.words(), kind, measure: Some(measure), compute }
+    }
+
+    const fn latency(name: &'static str, measure: Measure, access: Access, thousandths: u64) -> Self {
+        Figure::measured(name, measure, Kind::Latency(access, thousandths), |_| None)
     }
 
     /// Creates a share whose values, 0 or 1 for each run, do not come from the measures.
     pub const fn share(name: &'static str, words: &'static str) -> Self {
-        Figure { name, words, kind: Kind::Share, measure: None, value: |_| None }
+        Figure { name, words, kind: Kind::Share, measure: None, compute: |_| None }
     }
 
     /// Creates a number whose values do not come from the measures.
     pub const fn number(name: &'static str, words: &'static str) -> Self {
-        Figure { name, words, kind: NUMBER, measure: None, value: |_| None }
+        Figure { name, words, kind: NUMBER, measure: None, compute: |_| None }
     }
 
     /// Returns the figure that a claim calls by this name, if there is one.
@@ -117,53 +140,49 @@ impl Figure {
         FIGURES.iter().find(|figure| figure.measure == Some(measure))
     }
 
-    pub fn summary(&'static self, values: Vec<Option<f64>>) -> Summary {
-        let interval = self.over(&values);
-        Summary { figure: self, values, interval }
-    }
-
-    /// Computes the interval over the runs that have a value.
-    fn over(&self, values: &[Option<f64>]) -> Option<Interval> {
-        let known: Vec<f64> = values.iter().flatten().copied().collect();
+    /// Returns its value for one run; `None` if the run does not show it. For a share: 1 if it happened, otherwise 0.
+    pub fn value(&self, run: &Measures) -> Option<f64> {
         match self.kind {
-            Kind::Mean(most) => interval::mean(&known, most),
-            Kind::Latency => interval::mean(&known, NO_LIMIT),
-            Kind::Share => {
-                let hits = known.iter().filter(|value| **value > 0.0).count();
-                interval::share(hits as u64, known.len() as u64)
-            }
+            Kind::Latency(access, thousandths) => latency(access.tally(run), thousandths),
+            Kind::Mean(_) | Kind::Share => (self.compute)(run),
         }
     }
-}
 
-pub struct Summary {
-    pub figure: &'static Figure,
-    /// Its value for each run, in order.
-    pub values: Vec<Option<f64>>,
-    /// Their mean or share; `None` if no run has a value.
-    pub interval: Option<Interval>,
-}
+    /// Like [`Figure::value`], and says whether the end of the run has cut the value off.
+    pub(super) fn reading(&self, run: &Measures) -> Option<Reading> {
+        let is_cut_off = self.measure == Some(Measure::LongestSilenceMs) && run.is_silence_cut_off;
+        Some(Reading { value: self.value(run)?, is_cut_off })
+    }
 
-impl Summary {
-    /// Returns whether this latency has the same value as an earlier one in every run.
-    pub fn repeats(&self, earlier: &Summary) -> bool {
-        let are_latencies = [self, earlier].iter().all(|one| matches!(one.figure.kind, Kind::Latency));
-        are_latencies && self.values == earlier.values
+    /// Returns the words for the values in its distribution. All percentiles of a latency have the same one.
+    pub fn words_of_values(&self) -> &'static str {
+        match self.kind {
+            Kind::Latency(Access::Read, _) => "time of a read ms",
+            Kind::Latency(Access::Write, _) => "time of a write ms",
+            Kind::Mean(_) | Kind::Share => self.words,
+        }
+    }
+
+    pub fn is_share(&self) -> bool {
+        matches!(self.kind, Kind::Share)
+    }
+
+    pub fn is_latency(&self) -> bool {
+        matches!(self.kind, Kind::Latency(..))
+    }
+
+    /// Returns whether it is a percentile that has an interval if there are enough values.
+    pub fn is_percentile(&self) -> bool {
+        matches!(self.kind, Kind::Latency(_, ..1000))
     }
 }
 
-/// Summarizes all figures over several runs. Each run is given by the values of [`FIGURES`] in order.
-pub fn summaries(runs: &[Vec<Option<f64>>]) -> Vec<Summary> {
-    let one = |(index, figure): (usize, &'static Figure)| figure.summary(runs.iter().map(|run| run[index]).collect());
-    FIGURES.iter().enumerate().map(one).collect()
-}
-
-/// Formats a number that is not negative for users: with three digits, or all digits of a larger integer.
+/// Formats a number for users: with three digits, or all digits of a larger integer.
 pub fn short(number: f64) -> String {
-    let decimals = match number {
-        _ if number >= 99.95 => 0,
-        _ if number >= 9.995 => 1,
-        _ if number >= 0.1 || number == 0.0 => 2,
+    let decimals = match number.abs() {
+        99.95.. => 0,
+        9.995.. => 1,
+        0.1.. | 0.0 => 2,
         _ => 3,
     };
     let text = format!("{number:.decimals$}");
@@ -173,27 +192,7 @@ pub fn short(number: f64) -> String {
     text
 }
 
-impl Judge {
-    /// Returns the values of [`FIGURES`] in order, for a run with these measures.
-    pub fn figures(&self, measures: &Measures) -> Vec<Option<f64>> {
-        FIGURES.iter().map(|figure| self.figure(figure, measures)).collect()
-    }
-
-    /// Returns the value of a figure for a run with these measures.
-    pub(crate) fn figure(&self, figure: &Figure, measures: &Measures) -> Option<f64> {
-        match figure.measure {
-            Some(Measure::RequestsPerOperation) => self.requests().and_then(|count| ratio(count, measures.asked())),
-            _ => (figure.value)(measures),
-        }
-    }
-}
-
 impl Measures {
-    /// Returns the values of [`FIGURES`] in order, without those that only a judge knows: see [`Judge::figures`].
-    pub fn figures(&self) -> Vec<Option<f64>> {
-        FIGURES.iter().map(|figure| (figure.value)(self)).collect()
-    }
-
     /// Formats one run's measures in a few words, to be printed below the counts of its operations. Empty if no operation was
     /// requested.
     pub fn card(&self) -> String {

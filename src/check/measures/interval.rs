@@ -18,10 +18,14 @@ const FEW: [f64; 3] = [12.706_204_736, 4.302_652_730, 3.182_446_305];
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Interval {
+    /// The number of runs.
     pub count: u64,
-    pub mean: f64,
-    /// The 95 % confidence interval of the true mean; `None` if there is only one run.
+    /// A mean, a share or a quantile.
+    pub value: f64,
+    /// The 95 % confidence interval of the true value; `None` if there are too few runs for one.
     pub bounds: Option<Bounds>,
+    /// Whether the true value is larger, because the ends of runs have cut off some waits.
+    pub is_lower_bound: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -37,7 +41,7 @@ impl Bounds {
     }
 }
 
-/// Computes the mean of values between 0 and `most`, with its interval. `None` if there are no values.
+/// Computes the mean of values up to `most`, with its interval. `None` if there are no values.
 pub fn mean(values: &[f64], most: f64) -> Option<Interval> {
     let count = values.len() as u64;
     if count == 0 {
@@ -50,9 +54,10 @@ pub fn mean(values: &[f64], most: f64) -> Option<Interval> {
     let bounds = (count > 1).then(|| {
         let squares: f64 = values.iter().map(|value| (value - mean) * (value - mean)).sum();
         let half = student(count - 1) * (squares / (n - 1.0)).sqrt() / n.sqrt();
-        Bounds { low: (mean - half).max(0.0), high: (mean + half).min(most.max(mean)) }
+        let least = if values.iter().all(|value| *value >= 0.0) { 0.0 } else { f64::MIN };
+        Bounds { low: (mean - half).max(least), high: (mean + half).min(most.max(mean)) }
     });
-    Some(Interval { count, mean, bounds })
+    Some(Interval { count, value: mean, bounds, is_lower_bound: false })
 }
 
 /// Computes the share of runs, in percent, in which something happened, with its interval. `None` if there are no runs.
@@ -67,11 +72,11 @@ pub fn share(hits: u64, count: u64) -> Option<Interval> {
         low: if hits == 0 { 0.0 } else { 100.0 * (middle - half) / scale },
         high: if hits == count { 100.0 } else { 100.0 * (middle + half) / scale },
     };
-    Some(Interval { count, mean: 100.0 * p, bounds: Some(bounds) })
+    Some(Interval { count, value: 100.0 * p, bounds: Some(bounds), is_lower_bound: false })
 }
 
 /// Computes the 97.5 % quantile of Student's distribution, by the series of Abramowitz and Stegun, 26.7.5, within 0.001.
-fn student(freedom: u64) -> f64 {
+pub(super) fn student(freedom: u64) -> f64 {
     if let Some(exact) = FEW.get(freedom as usize - 1) {
         return *exact;
     }
@@ -110,7 +115,7 @@ mod tests {
     fn the_interval_of_a_mean_matches_a_calculation_by_hand() {
         let found = mean(&[2.0, 4.0, 4.0, 4.0, 5.0, 5.0, 7.0, 9.0], f64::INFINITY).unwrap();
         let bounds = found.bounds.unwrap();
-        assert_eq!((found.count, found.mean), (8, 5.0));
+        assert_eq!((found.count, found.value), (8, 5.0));
         assert_near(bounds.low, 5.0 - 1.7875, 0.001);
         assert_near(bounds.high, 5.0 + 1.7875, 0.001);
     }
@@ -123,7 +128,7 @@ mod tests {
         assert_eq!(mean(&[3.0], 100.0).unwrap().bounds, None);
         let third = 100.0 / 3.0;
         let same = mean(&[third; 7], 100.0).unwrap();
-        assert_eq!((same.mean, same.bounds), (third, Some(Bounds { low: third, high: third })));
+        assert_eq!((same.value, same.bounds), (third, Some(Bounds { low: third, high: third })));
     }
 
     /// 0 of 50: z^2 / (n + z^2) = 3.8415 / 53.8415 = 7.13 %. 1 of 2: 9.45 % to 90.55 %.

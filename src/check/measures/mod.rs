@@ -13,7 +13,7 @@
 //!   which answers only easy requests looks fast: compare it with the availability. If clients also write, commands such as "move this
 //!   shard" have no latency either.
 //! - *Percentile*: by nearest rank. The p-th percentile of n sorted values is the one at position p/100 n, rounded up, and so
-//!   always one of the values.
+//!   always one of the values. For several runs, these are the values of all their operations.
 //! - *Messages* and *bytes*: all messages between nodes, including heartbeats, per requested operation. The size of a message
 //!   is that of [`wire_size`].
 //! - *Requests*: messages with which a client asked a server for an operation, and which arrived, per requested operation. This is the
@@ -22,15 +22,23 @@
 //!   [`Property::AcksDurable`] or [`Property::WritesKept`].
 //! - *Stale*: reads that missed a newer write which was acknowledged before they began: see [`staleness`].
 
+mod distribution;
 mod figures;
 mod interval;
+mod of_cluster;
+mod own;
+mod summary;
 pub(crate) mod table;
 
 #[cfg(test)]
 mod tests;
 
-pub use figures::{FIGURES, Figure, Summary, short, summaries};
+pub use distribution::{Distribution, Reading};
+pub use figures::{FIGURES, Figure, short};
 pub use interval::{Bounds, Interval, mean, share};
+pub use of_cluster::{ClusterFigure, OF_CLUSTER};
+pub use own::{OwnKind, OwnMeasure};
+pub use summary::{Summary, summaries};
 
 use crate::claim::Measure;
 use crate::client_history::{Call, of_run, staleness};
@@ -96,7 +104,11 @@ pub struct Measures {
     pub answered: u64,
     /// The longest silence; `None` if there was no request, or if times are unknown.
     pub silence: Option<SimSpan>,
+    /// Whether the longest silence lasted until the end of the run, and a client still waited.
+    pub is_silence_cut_off: bool,
     pub messages: u64,
+    /// The number of requests that reached a server, including repeated ones; `None` if no client declares them.
+    pub requests: Option<u64>,
     /// Their total size; `None` if it was not measured.
     pub bytes: Option<u64>,
     /// The number of lost writes; `None` if no node declares the facts that would show them.
@@ -125,7 +137,9 @@ impl Measures {
         };
         measures.due = calls.iter().filter(had_time).count() as u64;
         measures.answered = calls.iter().filter(|call| is_answered(call)).count() as u64;
-        measures.silence = longest_silence(calls, end);
+        let silence = longest_silence(calls, end);
+        measures.silence = silence.map(|(span, _)| span);
+        measures.is_silence_cut_off = silence.is_some_and(|(_, is_cut_off)| is_cut_off);
         measures
     }
 
@@ -133,9 +147,10 @@ impl Measures {
     pub fn of_run(judge: &Judge, meter: &Meter, end: SimTime) -> Self {
         let calls = of_run(&judge.history, &judge.cluster);
         let reads = staleness::staleness(&calls).unwrap_or_default();
-        let stale = reads.iter().filter(|read| read.versions_behind > 0).count();
+        let stale = reads.iter().filter(|read| read.is_stale).count();
         Measures {
             messages: judge.history().count(Measure::Sent),
+            requests: judge.requests(),
             bytes: Some(meter.bytes),
             lost: judge.lost_operations().map(|lost| lost.len() as u64),
             stale: (!reads.is_empty()).then_some((stale as u64, reads.len() as u64)),
@@ -214,15 +229,20 @@ fn latency(call: &Call) -> Option<SimSpan> {
     if is_answered(call) { span(call) } else { None }
 }
 
-fn longest_silence(calls: &[Call], end: SimTime) -> Option<SimSpan> {
+/// Returns the longest silence, and whether the end of the run has cut it off.
+fn longest_silence(calls: &[Call], end: SimTime) -> Option<(SimSpan, bool)> {
     let mut answers: Vec<SimTime> =
         calls.iter().filter(|call| is_answered(call)).filter_map(|call| call.ended?.time).collect();
     answers.sort();
     let next_answer = |asked: SimTime| answers.get(answers.partition_point(|answer| *answer < asked)).copied();
     let asked = |call: &Call| call.invoked.time;
     let in_vain = calls.iter().filter(|call| asked(call).is_some_and(|asked| next_answer(asked).is_none()));
-    let patience = in_vain.filter_map(|call| call.ended.map_or(Some(end), |ended| ended.time)).max();
-    let wait = |asked: SimTime| next_answer(asked).or(patience).map(|until| until.since(asked));
+    let patience =
+        in_vain.filter_map(|call| call.ended.map_or(Some((end, true)), |it| Some((it.time?, false)))).max();
+    let wait = |asked: SimTime| {
+        let (until, is_cut_off) = next_answer(asked).map(|answer| (answer, false)).or(patience)?;
+        Some((until.since(asked), is_cut_off))
+    };
     calls.iter().filter_map(asked).filter_map(wait).max()
 }
 
@@ -247,7 +267,7 @@ impl Measures {
             let indexes = || (0..calls.len()).filter(|index| parts[*index] == Some(part));
             let own: Vec<Call> = indexes().map(|index| calls[index].clone()).collect();
             let judged = || reads.iter().filter(|read| parts[read.call] == Some(part));
-            let stale = judged().filter(|read| read.versions_behind > 0).count() as u64;
+            let stale = judged().filter(|read| read.is_stale).count() as u64;
             Measures {
                 lost: lost.as_ref().map(|lost| indexes().filter(|index| lost.contains(&ids[*index])).count() as u64),
                 stale: judged().next().map(|_| (stale, judged().count() as u64)),

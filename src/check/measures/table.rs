@@ -127,12 +127,12 @@ table! {
     StaleReads = "answered reads that missed a newer write, which was acknowledged before they began" => Definition {
         label: "stale reads",
         needs: Needs::Nothing,
-        value: Computed(|judge, _| Ok(judged_reads(judge)?.iter().filter(|read| read.versions_behind > 0).count() as f64)),
+        value: Computed(|judge, _| Ok(judged_reads(judge)?.iter().filter(|read| read.is_stale).count() as f64)),
     },
     FreshReads = "answered reads that missed no such write" => Definition {
         label: "fresh reads",
         needs: Needs::Nothing,
-        value: Computed(|judge, _| Ok(judged_reads(judge)?.iter().filter(|read| read.versions_behind == 0).count() as f64)),
+        value: Computed(|judge, _| Ok(judged_reads(judge)?.iter().filter(|read| !read.is_stale).count() as f64)),
     },
     LostWrites = "acknowledged writes that are missing at the end" => Definition {
         label: "writes lost",
@@ -271,7 +271,7 @@ impl Judge {
                 let figure = Figure::claimed(measure).expect("the measure has a row in FIGURES");
                 let measures = Measures::of_run(self, &Meter::default(), end);
                 let measures = Measures { bytes: self.message_bytes, ..measures };
-                let value = self.figure(figure, &measures).ok_or_else(|| Unmeasured::nothing(if_none))?;
+                let value = figure.value(&measures).ok_or_else(|| Unmeasured::nothing(if_none))?;
                 Ok(if rounds_up { value.ceil() } else { value })
             }
         }

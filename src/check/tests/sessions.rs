@@ -15,7 +15,7 @@ use crate::client_history::causal::causally_consistent;
 use crate::client_history::sessions::{monotonic_reads, monotonic_writes, read_your_writes, writes_follow_reads};
 use crate::client_history::staleness::staleness;
 use crate::client_history::{Breach, Call};
-use pessimist_node::{Datum, Key, Op, SimSpan, SortedMap};
+use pessimist_node::{Datum, Key, Op, SortedMap};
 use proptest::prelude::*;
 
 fn calls(history: &str) -> Vec<Call> {
@@ -215,17 +215,16 @@ fn ambiguous_histories_are_not_judged() {
 }
 
 #[test]
-fn staleness_in_versions_and_time() {
+fn a_read_is_stale_if_it_misses_a_newer_write_that_was_acknowledged() {
     let wrote = "c1 0-1 x=1 \n c1 2-3 x=2 \n c1 4-5 x=3 \n";
     let reads =
         staleness(&calls(&format!("{wrote} c2 10-11 x?1 \n c2 12-13 x?3 \n c3 2-9 x?1 \n c4 6-7 x?-"))).unwrap();
-    let found: Vec<(usize, Option<SimSpan>)> = reads.iter().map(|read| (read.versions_behind, read.behind)).collect();
+    let found: Vec<bool> = reads.iter().map(|read| read.is_stale).collect();
     // Sorted by their beginnings: c3, c4, c2, c2. When c3 began, x=2 was not acknowledged yet.
-    let ms = |ms| Some(SimSpan::millis(ms));
-    assert_eq!(found, [(0, None), (3, ms(5)), (2, ms(7)), (0, None)]);
+    assert_eq!(found, [false, true, true, false]);
     // Of two overlapping writes neither is newer.
-    assert_eq!(staleness(&calls("c1 0-5 x=1 \n c2 1-3 x=2 \n c3 6-7 x?1")).unwrap()[0].versions_behind, 0);
-    assert_eq!(staleness(&calls("c1 0-1 x+=1 \n c1 2-3 x+=2 \n c3 6-7 x?[1]")).unwrap()[0].versions_behind, 1);
+    assert!(!staleness(&calls("c1 0-5 x=1 \n c2 1-3 x=2 \n c3 6-7 x?1")).unwrap()[0].is_stale);
+    assert!(staleness(&calls("c1 0-1 x+=1 \n c1 2-3 x+=2 \n c3 6-7 x?[1]")).unwrap()[0].is_stale);
 }
 
 /// One step of a random history: the client, and numbers that select its action and key.
@@ -328,7 +327,7 @@ pessimist_testing::property_tests! {
         for checker in ALL {
             prop_assert_eq!(checker(&calls).unwrap(), None);
         }
-        prop_assert!(staleness(&calls).unwrap().iter().all(|read| read.versions_behind == 0));
+        prop_assert!(staleness(&calls).unwrap().iter().all(|read| !read.is_stale));
     }
 
     #[test]

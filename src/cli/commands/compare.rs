@@ -10,21 +10,24 @@ use crate::files::sink::try_writing;
 use crate::invocation::Invocation;
 use crate::output::{json_lines, message, print_to};
 use crate::progress::{Progress, interrupted, interruptible, pool};
-use crate::settings::{ButOption, SettingOptions, Settings, ValueList};
+use crate::settings::{ButOption, SettingOptions, Settings, ValueLists};
 use crate::shell::quoted;
 use clap::{Args, ValueEnum};
 use pessimist_course::csv_of_texts;
 use pessimist_explore::{Repeatable, in_parallel};
 use pessimist_node::{SimSpan, SimTime};
 use pessimist_report::compare::{
-    By, Candidates, Checks, Choices, Curves, Division, Named, Plotted, Results, RunResults, json, part_tables, plot,
-    sheet, svg, table,
+    By, Candidates, Checks, Choices, Curves, Distributions, Division, Named, Plotted, Results, RunResults, json,
+    part_tables, plot, sheet, svg, table,
 };
 use pessimist_report::unfinished;
 use pessimist_scenario::{CheckedRun, Failure, Runner, exclusion_note};
 use pessimist_trace::{grouped, hung};
 use std::ops::Range;
 use std::path::PathBuf;
+
+/// Maximum number of operations in one comparison. Our choice: their times take about 1 GB.
+const MOST_OPERATIONS: u64 = 50_000_000;
 
 /// Maximum number of runs in one comparison. Our choice: their measures take less than 1 GB.
 const MOST_RUNS: usize = 500_000;
@@ -58,9 +61,13 @@ pub struct Compare {
     /// Draw with plain ASCII only
     #[arg(long)]
     pub ascii: bool,
-    /// In JSON, add the value for each seed
+    /// Give the value for each seed: in JSON as a list, in CSV as a row
     #[arg(long)]
     pub values: bool,
+    /// Print the quantiles of this measure and draw its cumulative distribution, as text or SVG. It is read, write, a measure of the
+    /// scenario, or a column of the CSV
+    #[arg(long, value_name = "MEASURE", conflicts_with_all = ["plot", "values", "card"])]
+    pub distribution: Option<String>,
     /// Measure the operations of each client, of each site, or of each span of time separately
     #[arg(long, value_name = "client|site|T", value_parser = by, conflicts_with = "plot")]
     pub by: Option<By>,
@@ -106,8 +113,20 @@ pub enum Format {
 }
 
 pub fn compare(invocation: &Invocation, compare: &Compare) -> Result<Exit, CliError> {
-    let text = match invocation.settings.list()? {
-        Some(list) => curves(invocation, compare, &list)?,
+    let is_for_programs = matches!(compare.format, Format::Json | Format::Csv);
+    if compare.values && !is_for_programs {
+        return Err(CliError::usage(
+            "--values needs --format csv or --format json\nTo see how the values are spread, use --distribution MEASURE",
+        ));
+    }
+    if compare.distribution.is_some() && !matches!(compare.format, Format::Text | Format::Svg) {
+        return Err(CliError::usage(
+            "--distribution is text or SVG\nFor the value of each seed, use --format csv --values instead",
+        ));
+    }
+
+    let text = match invocation.settings.lists()? {
+        Some(lists) => curves(invocation, compare, lists)?,
         None => side_by_side(invocation, compare)?,
     };
     print_to(&invocation.inputs, compare.out.as_deref(), text.trim_end_matches('\n'))?;
@@ -115,17 +134,17 @@ pub fn compare(invocation: &Invocation, compare: &Compare) -> Result<Exit, CliEr
 }
 
 /// Runs each scenario and variant with each value of the list, and returns the curves in the requested format.
-fn curves(invocation: &Invocation, compare: &Compare, list: &ValueList) -> Result<String, CliError> {
+fn curves(invocation: &Invocation, compare: &Compare, lists: ValueLists) -> Result<String, CliError> {
     if compare.card || compare.by.is_some() {
         let option = if compare.card { "--card" } else { "--by" };
         return Err(CliError::usage(format!(
             "{option} needs one value of {}, but there is a list\nGive one value, or leave out {option} to get a row for each value",
-            list.name
+            lists.lists[0].0
         )));
     }
 
     let with_value: Vec<Invocation> =
-        list.values.iter().map(|(_, settings)| invocation.clone().with_settings(settings.clone())).collect();
+        lists.points.iter().map(|settings| invocation.clone().with_settings(settings.clone())).collect();
     let of_value = with_value.iter().map(|invocation| scenarios(invocation, compare));
     let of_value: Vec<Vec<Named>> = of_value.collect::<Result<_, _>>()?;
     try_writing(&invocation.inputs, compare.out.as_deref())?;
@@ -136,8 +155,13 @@ fn curves(invocation: &Invocation, compare: &Compare, list: &ValueList) -> Resul
     let runners = runners(invocation, &points)?;
     let runs = whole_runs(&with_value, compare, &points, &runners)?;
 
-    let values = list.values.iter().map(|(value, _)| value.clone()).collect();
-    let curves = Curves::new(&list.name, values, typed(&list.others), &points, &runs, compare.seeds.clone());
+    let candidates = Candidates::from_runs(&points, &runs, compare.seeds.clone(), lists.points.len());
+    print_notes(compare, &candidates);
+    let curves = Curves::new(lists.lists, Candidates { changes: typed(&lists.others), ..candidates });
+    if let Some(name) = &compare.distribution {
+        return spread(invocation, compare, curves.distributions(name), curves.needed_end());
+    }
+
     let plotted = if compare.plot { Plotted::All } else { Plotted::Main };
     Ok(match compare.format {
         Format::Text => {
@@ -149,7 +173,7 @@ fn curves(invocation: &Invocation, compare: &Compare, list: &ValueList) -> Resul
             lines.join("\n")
         }
         Format::Json => json_lines(curves.json(compare.values).into_iter()),
-        Format::Csv => csv_of_texts(curves.sheet()),
+        Format::Csv => csv_of_texts(curves.sheet(compare.values)),
         Format::Svg => curves.svg(plotted),
         Format::Html => curves.html(plotted),
     })
@@ -165,17 +189,52 @@ fn side_by_side(invocation: &Invocation, compare: &Compare) -> Result<String, Cl
     let scenarios = scenarios(invocation, compare)?;
     try_writing(&invocation.inputs, compare.out.as_deref())?;
     let runners = runners(invocation, &scenarios)?;
-    Ok(match compare.by {
-        _ if compare.card => card(invocation, compare, &scenarios, &runners)?,
+    match compare.by {
+        _ if compare.card => card(invocation, compare, &scenarios, &runners),
         Some(by) => {
             let candidates = measure_parts(invocation, compare, by, &scenarios, &runners)?;
             formatted(invocation, compare, candidates, &part_tables)
         }
         None => {
             let runs = whole_runs(std::slice::from_ref(invocation), compare, &scenarios, &runners)?;
-            formatted(invocation, compare, Candidates::from_runs(&scenarios, &runs, compare.seeds.clone()), &table)
+            formatted(invocation, compare, Candidates::from_runs(&scenarios, &runs, compare.seeds.clone(), 1), &table)
         }
+    }
+}
+
+/// Prints the notes on faults and measures, if the format has no place for them.
+fn print_notes(compare: &Compare, candidates: &Candidates) {
+    if matches!(compare.format, Format::Json | Format::Csv) {
+        for (note, names) in candidates.notes(|index| candidates.all[index].name()) {
+            message!("{}", hung("note: ", &format!("{names}: {note}")).join("\n"));
+        }
+    }
+}
+
+/// Formats the distributions of a measure.
+fn spread(
+    invocation: &Invocation,
+    compare: &Compare,
+    distributions: Result<Distributions, String>,
+    needed_end: Option<SimTime>,
+) -> Result<String, CliError> {
+    let distributions = distributions.map_err(CliError::usage)?;
+    Ok(match compare.format {
+        Format::Svg => distributions.svg(),
+        _ => with_next(invocation, compare, distributions.text(compare.ascii), needed_end),
     })
+}
+
+/// Joins the lines of a comparison, and adds the commands that may follow it.
+fn with_next(
+    invocation: &Invocation,
+    compare: &Compare,
+    mut lines: Vec<String>,
+    needed_end: Option<SimTime>,
+) -> String {
+    lines.extend(longer_command(invocation, compare, needed_end));
+    lines.extend([String::new(), format!("NEXT  {}", file_command(invocation, compare, "svg"))]);
+    lines.join("\n")
 }
 
 /// Returns the options as a shell needs them.
@@ -195,7 +254,9 @@ fn scenarios(invocation: &Invocation, compare: &Compare) -> Result<Vec<Named>, C
         let scenario = load_by_name(invocation, called, variant.as_deref())?;
         // A scenario that settings have changed no longer lists its variants.
         let variants = match compare.every_variant {
-            true => load_by_name(&invocation.clone().with_settings(Settings::default()), called, None)?.variants,
+            true => {
+                load_by_name(&invocation.clone().with_settings(invocation.settings.cleared()), called, None)?.variants
+            }
             false => compare.variants.clone(),
         };
         let variants = variants
@@ -222,8 +283,9 @@ fn whole_runs(
     let measure = |index: usize, seed: u64| {
         let (invocation, runner) = (&invocations[index % invocations.len()], runners[index].as_ref());
         let (mut run, measures) = finished(invocation, &scenarios[index], seed, runner.measure(seed))?;
+        refuse_too_many_operations(compare, scenarios.len(), measures.asked())?;
         let checked = checks.check(index, Repeatable { scenario: &scenarios[index].1, runner, seed }, &mut run);
-        Ok(RunResults::from_run(&run, checked, &measures))
+        Ok(RunResults::from_run(&scenarios[index].1, &run, checked, measures))
     };
     let runs = with_each_seed(compare, scenarios.len(), &measure)?;
 
@@ -246,6 +308,7 @@ fn measure_parts(
     let measure = |index: usize, seed: u64| {
         let run = runners[index].judge(seed).map(|judged| (judged, ()));
         let (judged, ()) = finished(invocation, &scenarios[index], seed, run)?;
+        refuse_too_many_operations(compare, scenarios.len(), judged.judge.history().operations().count() as u64)?;
         Ok(divisions[index].measure(&scenarios[index].1, &judged))
     };
     let runs = with_each_seed(compare, scenarios.len(), &measure)?;
@@ -294,23 +357,27 @@ fn formatted(
     compare: &Compare,
     candidates: Candidates,
     lines: &dyn Fn(&Candidates) -> Vec<String>,
-) -> String {
-    let candidates = &Candidates { changes: typed(&invocation.settings), ..candidates };
-    match compare.format {
+) -> Result<String, CliError> {
+    let candidates = Candidates { changes: typed(&invocation.settings), ..candidates };
+    print_notes(compare, &candidates);
+    if let Some(name) = &compare.distribution {
+        return spread(invocation, compare, candidates.distributions(name), candidates.needed_end);
+    }
+
+    let candidates = &candidates.shortened();
+    Ok(match compare.format {
         Format::Text => {
             let mut lines = lines(candidates);
             if compare.plot {
                 lines.push(String::new());
                 lines.extend(plot(candidates, compare.ascii));
             }
-            lines.extend(longer_command(invocation, compare, candidates.needed_end));
-            lines.extend(["".to_owned(), format!("NEXT  {}", file_command(invocation, compare, "svg"))]);
-            lines.join("\n")
+            with_next(invocation, compare, lines, candidates.needed_end)
         }
         Format::Json => json_lines(json(candidates, compare.values).into_iter()),
-        Format::Csv => csv_of_texts(sheet(candidates)),
+        Format::Csv => csv_of_texts(sheet(candidates, compare.values)),
         Format::Svg | Format::Html => svg(candidates),
-    }
+    })
 }
 
 /// Returns the lines with the command for runs that are not cut off; none if no run is, or if the end is the setting that varies.
@@ -343,6 +410,7 @@ fn same_command(invocation: &Invocation, compare: &Compare, more: &[&str]) -> St
     }
     let by = compare.by.map(|by| by.to_string());
     words.extend(by.iter().flat_map(|by| ["--by", by.as_str()]));
+    words.extend(compare.distribution.iter().flat_map(|name| ["--distribution", name.as_str()]));
     words.extend(settings.iter().map(String::as_str));
     words.extend(["--seeds", &seeds]);
     words.extend(more);
@@ -377,6 +445,19 @@ fn with_each_seed<T: Send>(
     let how_far = || format!("{} of {count} runs are done; nothing was compared", bar.done());
     let mut results = results.ok_or_else(|| CliError::interrupted(&how_far()))??.into_iter();
     Ok((0..cases).map(|_| results.by_ref().take(seeds).collect()).collect())
+}
+
+/// Refuses a comparison whose runs would be too large if all had as many operations as this one.
+fn refuse_too_many_operations(compare: &Compare, scenarios: usize, operations: u64) -> Result<(), CliError> {
+    let most_seeds = MOST_OPERATIONS / (operations.max(1) * scenarios as u64);
+    if compare.seeds.end - compare.seeds.start <= most_seeds {
+        return Ok(());
+    }
+    Err(CliError::usage(format!(
+        "compare keeps the time of each operation, so it takes at most {} of them. A run has {}: use at most {most_seeds} seeds.",
+        grouped(MOST_OPERATIONS),
+        grouped(operations)
+    )))
 }
 
 /// Returns a run, or an error if it failed or would never end. `called` is the scenario's name on the command line.

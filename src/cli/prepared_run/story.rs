@@ -7,7 +7,7 @@ use crate::prepared_run::PreparedRun;
 use crate::prepared_run::recorded::RecordedTrace;
 use crate::progress::{Progress, interrupted, interruptible};
 use pessimist_check::{Claim, Measures, Meter, Question, Ruling, Verdict, run_details};
-use pessimist_explain::{Frequency, Posed, Printed, headed};
+use pessimist_explain::{Posed, Printed, headed};
 use pessimist_explore::{RunOutcome, Scorecard, first_violation, needed_end, outcome_of};
 use pessimist_maelstrom::Settings;
 use pessimist_node::{EventId, HandlerFailure};
@@ -16,6 +16,9 @@ use pessimist_report::story::{RunSource, TerminalStory};
 use pessimist_report::{comes_up, frequency, questions};
 use pessimist_scenario::{Panic, RecordedRun, Recovery, find_critical_step, is_changed, is_plot};
 use pessimist_trace::{COLUMNS, count_of, describe, wrap};
+
+/// Maximum number of events for a question about many runs, if nobody has asked for its answer. Our choice: about a second.
+const UNASKED_EVENTS: usize = 1_000_000;
 
 impl PreparedRun {
     /// Returns the ruling on each expectation; for a trace, the recorded one.
@@ -111,7 +114,7 @@ impl PreparedRun {
         medium: Medium,
     ) -> Vec<String> {
         let notes = self.notes(opened);
-        let questions = self.questions(opened);
+        let questions = self.questions(opened, false);
         if is_narrated {
             let story = self.terminal_story(opened).narrated(&self.rulings(opened), verbose, &questions);
             return [notes, story, self.assumptions_note(opened), self.early_end_note(opened.into())].concat();
@@ -203,19 +206,21 @@ impl PreparedRun {
         recovery
     }
 
-    /// Returns the questions that came up, in order. For those about many runs, it makes these runs.
-    pub fn questions(&self, opened: &RecordedRun) -> Vec<Posed> {
-        let mut all = questions(&self.scenario, opened);
+    /// Returns the questions that came up, in order. For one about many runs, it makes these runs, unless these are long and the
+    /// user is not going to guess its answer.
+    pub fn questions(&self, opened: &RecordedRun, is_guessed: bool) -> Vec<Posed> {
+        let PreparedRun { runner, scenario, .. } = self;
+        let most_runs = if is_guessed { usize::MAX } else { UNASKED_EVENTS / opened.session.trace().len().max(1) };
+
+        let mut all = questions(scenario, opened);
         for (posed, moment) in all.iter_mut().zip(opened.session.moments()) {
-            posed.frequency = self.answer_from_many_runs(&self.scenario.questions[moment.question]);
+            let question = &scenario.questions[moment.question];
+            if matches!(question, Question::Judge { seeds, .. } if *seeds as usize <= most_runs) {
+                posed.frequency =
+                    frequency(question, &|seed| runner.judge(seed).filter(|run| comes_up(scenario, question, run)));
+            }
         }
         all
-    }
-
-    /// Answers a question about many runs.
-    pub fn answer_from_many_runs(&self, question: &Question) -> Option<Frequency> {
-        let PreparedRun { runner, scenario, .. } = self;
-        frequency(question, &|seed| runner.judge(seed).filter(|run| comes_up(scenario, question, run)))
     }
 
     /// Returns the run's measures as text.

@@ -51,20 +51,25 @@ impl Condition {
             return Ok(function);
         }
 
-        let mut parser = Parser {
-            text,
-            names,
-            tokens: tokens(text, 0)?,
-            next: 0,
-            depth: 0,
-            variables: Vec::new(),
-            shorthand: None,
-            condition: Condition::empty(text),
-        };
+        let mut parser = Parser::new(text, names)?;
         let statement = parser.any()?;
         if parser.peek(0).is_some() {
             return Err(parser.missing("and, or, or the end"));
         }
+        Ok(Condition { statement, ..parser.condition })
+    }
+
+    /// Parses a single number, such as `nodes(Delivered)`. It is followed through a run as the condition that it is not negative.
+    pub fn parse_count(text: &str, names: &Names<'_>) -> Parsed<Condition> {
+        let mut parser = Parser::new(text, names)?;
+        let count = parser.sum()?;
+        if parser.peek(0).is_some() || parser.shorthand.is_some() || parser.is_time(&count) {
+            let problem = Problem::new(format!("expected a count, found {:?}", text.trim()), 0..text.len());
+            return Err(problem.label("such as  nodes(Delivered)  or  length(n1.log)"));
+        }
+
+        let zero = Operand { term: Term::Fixed(Data::whole(0)), span: 0..0 };
+        let statement = parser.compare(count, Some(Relation::MoreOrEqual), zero, 0..text.len());
         Ok(Condition { statement, ..parser.condition })
     }
 
@@ -130,6 +135,13 @@ struct Parser<'a> {
     shorthand: Option<(Quantifier, usize)>,
     /// The result so far, without its statement.
     condition: Condition,
+}
+
+impl<'a> Parser<'a> {
+    fn new(text: &'a str, names: &'a Names<'a>) -> Parsed<Self> {
+        let (tokens, condition) = (tokens(text, 0)?, Condition::empty(text));
+        Ok(Parser { text, names, tokens, next: 0, depth: 0, variables: Vec::new(), shorthand: None, condition })
+    }
 }
 
 // Tokens.

@@ -167,6 +167,10 @@ impl Lab {
         Lab { carried: Some(assignment), ..self }
     }
 
+    pub(crate) fn with_command(self, command: Command) -> Self {
+        Lab { command, ..self }
+    }
+
     pub(crate) fn with_most_seeds(self, most_seeds: u64) -> Self {
         Lab { most_seeds, ..self }
     }

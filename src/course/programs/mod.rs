@@ -1,6 +1,7 @@
 //! Coursework in Python, JavaScript, Go and Java: the tests of a student's folder, and the reading of its sources.
 //! `grading/programs` grades them.
 
+pub mod exercise_sheet;
 pub mod files;
 pub mod folder;
 pub mod imports;

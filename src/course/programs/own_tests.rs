@@ -126,7 +126,7 @@ fn tests_in(folder: &Path, given: &[Row], seeds: u64) -> io::Result<Vec<PublicTe
         }
 
         // The first test reports a file that is no scenario.
-        runs.push(PublicTest { has_snapshot: true, ..test(How::Run, "with its own seed") });
+        runs.push(PublicTest::with_snapshot(file));
         let Some(scenario) = scenario else { continue };
 
         // A schedule fixes every step, so all seeds give the same run.

@@ -47,6 +47,11 @@ impl PublicTest {
         }
     }
 
+    /// Creates the test that compares a scenario's own run with its snapshot.
+    pub(super) fn with_snapshot(file: &str) -> Self {
+        PublicTest { has_snapshot: true, ..PublicTest::new(format!("{file} with its own seed"), file, How::Run) }
+    }
+
     /// Creates a test that fails, for a file or a function that cannot be run.
     pub(super) fn unusable(path: &str, why: String) -> Self {
         PublicTest { obstacle: Some(why), ..PublicTest::new(path.to_owned(), path, How::Run) }

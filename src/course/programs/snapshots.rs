@@ -102,12 +102,16 @@ fn version_note(accepted: &str) -> Option<String> {
     })
 }
 
+/// Returns the name of the files that belong to a scenario. It has the subfolder, because scenarios in two of them can have the same name.
+pub fn name_of(scenario: &str) -> &str {
+    let within = scenario.strip_prefix(PUBLIC).unwrap_or(scenario);
+    within.rsplit_once('.').map_or(within, |(stem, _)| stem)
+}
+
 impl<'a> Files<'a> {
     /// Returns the files for a scenario such as `scenarios/mine.ron`.
     pub fn new(folder: &'a Path, scenario: &str) -> Self {
-        // Scenarios in two subfolders can have the same name.
-        let within = scenario.strip_prefix(PUBLIC).unwrap_or(scenario);
-        let name = within.rsplit_once('.').map_or(within, |(stem, _)| stem);
+        let name = name_of(scenario);
         Files { folder, accepted: format!("snapshots/{name}.txt"), pending: format!("snapshots/{name}.txt.new") }
     }
 

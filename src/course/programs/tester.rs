@@ -13,6 +13,7 @@ use crate::skeletons::test_list::{Rules, ScriptName, TEST_LIST, TestList};
 use pessimist_check::Ruling;
 use pessimist_node::FactKind;
 use pessimist_program::{Language, Program};
+use pessimist_scenario::Registry;
 use std::path::Path;
 
 /// Number of seeds with which a long sweep begins. Our choice: most mistakes show in nearly every run.
@@ -76,6 +77,14 @@ impl Tester<'_> {
     /// Runs one test. A failure gets a short story only if `is_explained`, because that takes seconds.
     pub fn take(&self, program: &Program, test: &PublicTest, is_explained: bool) -> Tested {
         self.take_in(&self.lab(program, is_explained), test)
+    }
+
+    /// Runs one test of a folder that has no program, with the protocols of a registry.
+    pub fn take_built_in(&self, registry: &Registry, test: &PublicTest) -> Tested {
+        self.take_in(
+            &Lab::new(registry.clone(), self.folder).with_command(self.command.clone()).with_hints(self.hints),
+            test,
+        )
     }
 
     /// Runs a short test, or the [first seeds](FIRST_SEEDS) of a long one. `None` if only the whole test can tell its result.

@@ -224,7 +224,7 @@ fn too_many_events() -> String {
 
 fn coverage(lines: &[Line], files: usize) -> String {
     let mut counts: Vec<(Kind, usize)> = Vec::new();
-    let mut has_line = [false; Cluster::MAX_NODES];
+    let mut has_line = [false; Cluster::MAX_RECORDED_NODES];
     for line in lines {
         has_line[line.host] = true;
         match counts.iter_mut().find(|(kind, _)| *kind == line.kind) {

@@ -30,8 +30,8 @@ impl Hosts {
         if let Some(index) = self.indexes.get(&name) {
             return Ok(*index);
         }
-        if self.names.len() == Cluster::MAX_NODES {
-            let (most, name) = (Cluster::MAX_NODES, cut(&name, 60));
+        if self.names.len() == Cluster::MAX_RECORDED_NODES {
+            let (most, name) = (Cluster::MAX_RECORDED_NODES, cut(&name, 60));
             return Err(format!("a log can have at most {most} nodes, clients included; {name:?} is one more"));
         }
         self.indexes.insert(name.clone(), self.names.len());

@@ -45,13 +45,13 @@ impl<N: Node> World<N> {
     #[inline]
     pub(crate) fn send<S: Sink<N>>(&mut self, from: NodeId, to: NodeId, msg: N::Msg, cause: EventId, sink: &mut S) {
         let index = self.environment.wiring.index(from, to);
-        let state = self.environment.links[index];
+        let state = self.environment.links.get(index);
         let planned = self.environment.wiring.link(index);
         let mut outcome = match state.loss_ppm {
-            None => self.chance.outcome(planned, self.environment.wiring.keys[index], &msg),
+            None => self.chance.outcome(planned, || self.environment.wiring.key(index), &msg),
             Some(loss_ppm) => {
                 let lossy = Link { loss_ppm, ..planned.clone() };
-                self.chance.outcome(&lossy, self.environment.wiring.keys[index], &msg)
+                self.chance.outcome(&lossy, || self.environment.wiring.key(index), &msg)
             }
         };
         if from == to {
@@ -110,7 +110,7 @@ impl<N: Node> World<N> {
         }
 
         let index = self.environment.wiring.index(envelope.from, envelope.to);
-        let state = self.environment.links[index];
+        let state = self.environment.links.get(index);
         if envelope.lost {
             self.lose(envelope, LossReason::Chance, sink);
         } else if state.is_cut && self.environment.wiring.link(index).on_cut == OnCut::Drop {
@@ -199,7 +199,7 @@ impl<N: Node> World<N> {
 
         let mut freed: Vec<Envelope<N::Msg>> = Vec::new();
         for envelope in std::mem::take(&mut self.held) {
-            if links[wiring.index(envelope.from, envelope.to)].is_closed() {
+            if links.get(wiring.index(envelope.from, envelope.to)).is_closed() {
                 self.held.push(envelope);
             } else if wiring.keeps_order(envelope.from, envelope.to) {
                 freed.insert(position_by_sending(&freed, &envelope), envelope);
@@ -289,7 +289,7 @@ impl Environment {
         if self.wiring.link(index).order == Order::Any {
             return arrival;
         }
-        let state = &mut self.links[index];
+        let state = self.links.get_mut(index);
         state.last_arrival = state.last_arrival.max(arrival);
         state.last_arrival
     }

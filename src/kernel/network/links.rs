@@ -2,11 +2,12 @@
 //!
 //! The delay, loss and duplication of a message are drawn at random, or taken from the record of an earlier run.
 
+use super::pairs::{PairTable, is_dense};
 use crate::plan::{Link, Order, Plan};
 use crate::random::draw::{Draw, Key, derive_key, happens, subject};
 use crate::random::law::Law;
 use crate::rules::in_force::Setting;
-use pessimist_node::{Fault, NodeId, SimSpan, SimTime};
+use pessimist_node::{Cluster, Fault, NodeId, SimSpan, SimTime};
 use std::collections::hash_map::Entry;
 use std::hash::{BuildHasherDefault, Hash, Hasher};
 use std::sync::Arc;
@@ -14,13 +15,15 @@ use std::sync::Arc;
 /// The part of the network that does not change during a run.
 #[derive(Clone, Debug)]
 pub struct Wiring {
+    cluster: Cluster,
     nodes: usize,
+    seed: u64,
     /// All different link settings.
     palette: Vec<Link>,
     /// For each directed pair of nodes, the position of its settings in `palette`.
-    kinds: Vec<u16>,
-    /// For each directed pair of nodes, the key of its random draws.
-    pub keys: Vec<Key>,
+    kinds: PairTable<u16>,
+    /// For each directed pair of nodes, the key of its random draws. Empty in a larger cluster, which derives a key for each message.
+    keys: Vec<Key>,
     pub timer_keys: Vec<Key>,
     pub disk_keys: Vec<Key>,
     pub choice_keys: Vec<Key>,
@@ -30,18 +33,18 @@ impl Wiring {
     pub fn new(plan: &Plan) -> Self {
         let names = plan.cluster.names();
         let mut wiring = Wiring {
+            cluster: plan.cluster.clone(),
             nodes: names.len(),
+            seed: plan.seed,
             palette: vec![plan.link.clone()],
-            kinds: vec![0; names.len() * names.len()],
-            keys: Vec::with_capacity(names.len() * names.len()),
+            kinds: PairTable::new(names.len()),
+            keys: Vec::new(),
             timer_keys: node_keys(plan, "timer"),
             disk_keys: node_keys(plan, "disk"),
             choice_keys: node_keys(plan, "choose"),
         };
-        for from in names {
-            for to in names {
-                wiring.keys.push(derive_key(plan.seed, "link", &[from, to]));
-            }
+        if is_dense(names.len()) {
+            wiring.keys = (0..names.len() * names.len()).map(|index| wiring.key(index)).collect();
         }
         for (&(from, to), link) in &plan.links {
             let index = wiring.index(from, to);
@@ -49,7 +52,7 @@ impl Wiring {
                 wiring.palette.push(link.clone());
                 wiring.palette.len() - 1
             });
-            wiring.kinds[index] = kind as u16;
+            *wiring.kinds.get_mut(index) = kind as u16;
         }
         wiring
     }
@@ -62,7 +65,15 @@ impl Wiring {
 
     #[inline]
     pub fn link(&self, index: usize) -> &Link {
-        &self.palette[usize::from(self.kinds[index])]
+        &self.palette[usize::from(self.kinds.get(index))]
+    }
+
+    /// Returns the key of a link's random draws.
+    #[inline]
+    pub fn key(&self, index: usize) -> Key {
+        let name = |node: usize| self.cluster.names()[node].as_str();
+        let derived = || derive_key(self.seed, "link", &[name(index / self.nodes), name(index % self.nodes)]);
+        self.keys.get(index).copied().unwrap_or_else(derived)
     }
 
     pub fn keeps_order(&self, from: NodeId, to: NodeId) -> bool {
@@ -171,13 +182,13 @@ pub enum Chance {
 
 impl Chance {
     #[inline]
-    pub fn outcome<M: Hash>(&mut self, link: &Link, key: Key, msg: &M) -> LinkOutcome {
+    pub fn outcome<M: Hash>(&mut self, link: &Link, key: impl FnOnce() -> Key, msg: &M) -> LinkOutcome {
         match self {
             Chance::Drawn { counts, record } => {
                 let outcome = if certain(link) {
                     LinkOutcome { delay: constant(link), lost: false, copy: None }
                 } else {
-                    let subject = subject(key, msg);
+                    let subject = subject(key(), msg);
                     draw_outcome(link, Draw::new(subject, counts.count(subject)))
                 };
                 if let Some(record) = record {

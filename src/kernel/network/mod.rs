@@ -3,5 +3,6 @@
 pub mod delivery;
 pub mod links;
 pub mod overdue;
+pub mod pairs;
 pub mod steering;
 pub mod topology;

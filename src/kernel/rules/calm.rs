@@ -62,8 +62,7 @@ pub fn begin_calm_end<N: Node>(world: &mut World<N>, end: CalmSettings) {
     environment.calm_down(end);
 
     // All messages in flight get new times, so their old ones must not hold back others on a link that keeps order.
-    let links: &mut Vec<_> = &mut environment.links;
-    links.iter_mut().for_each(|link| link.last_arrival = SimTime::ZERO);
+    environment.links.change_all(|link| link.last_arrival = SimTime::ZERO);
     for envelope in held {
         (envelope.lost, envelope.due) = (false, environment.now);
     }

@@ -289,7 +289,7 @@ impl Environment {
 
     /// Returns the event for the end of a fault of links. If their losses or lags now differ, it names the links with the smallest.
     fn links_after(&self, ended: &Fault, links: &Links) -> Fault {
-        let state = |&(from, to): &(NodeId, NodeId)| self.links[self.wiring.index(from, to)];
+        let state = |&(from, to): &(NodeId, NodeId)| self.links.get(self.wiring.index(from, to));
         let only = |is_named: &dyn Fn(LinkState) -> bool| Links {
             pairs: links.iter().copied().filter(|pair| is_named(state(pair))).collect(),
             carrier: links.carrier.clone(),
@@ -312,16 +312,16 @@ impl Environment {
     /// Computes a setting from the faults in force, for the links of a fault that has begun or ended.
     fn update_links(&mut self, changed: &Fault) {
         let (Some(setting), Some(links)) = (Setting::from_fault(changed), fault_links(changed)) else { return };
-        let states: &mut Vec<LinkState> = &mut self.links;
+        let states = &mut *self.links;
 
         for &(from, to) in links.iter() {
-            states[self.wiring.index(from, to)].reset(setting);
+            states.get_mut(self.wiring.index(from, to)).reset(setting);
         }
 
         // Later faults overwrite earlier ones.
         for entry in self.in_force.of(setting) {
             for &(from, to) in fault_links(&entry.fault).into_iter().flat_map(|links| links.iter()) {
-                states[self.wiring.index(from, to)].apply(&entry.fault);
+                states.get_mut(self.wiring.index(from, to)).apply(&entry.fault);
             }
         }
     }

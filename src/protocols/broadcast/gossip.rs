@@ -134,12 +134,17 @@ impl Gossip {
 
 /// Sends a rumour to `count` different, randomly chosen nodes.
 fn tell_some(ctx: &mut Ctx<Gossip>, count: u32, rumour: &Message) {
-    let mut others: Vec<NodeId> = ctx.others().collect();
-    for _ in 0..count {
-        if others.is_empty() {
-            return;
-        }
-        let drawn = ctx.choose(others.len() as u32) as usize;
-        ctx.send(others.swap_remove(drawn), rumour.clone());
+    // Each draw takes a node out of the list of the others, and moves the last one to its place. A cluster can be large, so only these
+    // moves are stored, and not the list.
+    let (peers, me) = (ctx.peers(), ctx.me());
+    let mut moved: SortedMap<usize, NodeId> = SortedMap::new();
+    let other_at = |moved: &SortedMap<usize, NodeId>, place: usize| {
+        moved.get(&place).copied().unwrap_or(if peers[place] < me { peers[place] } else { peers[place + 1] })
+    };
+
+    for last in (0..peers.len() - 1).rev().take(count as usize) {
+        let drawn = ctx.choose(last as u32 + 1) as usize;
+        ctx.send(other_at(&moved, drawn), rumour.clone());
+        moved.insert(drawn, other_at(&moved, last));
     }
 }

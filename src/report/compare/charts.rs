@@ -1,6 +1,7 @@
 //! Measures as dots with whiskers on a common axis: drawn with characters, or as a picture with a small panel for each measure.
 
 use super::results::{Candidates, mark};
+use super::{CUT_OFF_WAIT, estimate};
 use crate::chart::{COLOURS, Scale, text};
 use pessimist_check::measures::{Figure, Summary, short};
 use pessimist_trace::{COLUMNS, wrap};
@@ -10,7 +11,7 @@ use std::fmt::Write;
 pub fn fitting_scale(row: &[&Summary]) -> Scale {
     let intervals = row.iter().filter_map(|summary| summary.interval);
     let ends = intervals
-        .map(|interval| interval.bounds.map_or((interval.mean, interval.mean), |bounds| (bounds.low, bounds.high)));
+        .map(|interval| interval.bounds.map_or((interval.value, interval.value), |bounds| (bounds.low, bounds.high)));
     let (low, high) =
         ends.fold((f64::INFINITY, 0.0), |(low, high): (f64, f64), (from, to)| (low.min(from), high.max(to)));
     let low = if low < high / 2.0 || low >= high { 0.0 } else { low };
@@ -42,7 +43,7 @@ pub fn plot(candidates: &Candidates, ascii: bool) -> Vec<String> {
         lines.push(figure.words.to_owned());
         lines.push(format!("     {low}{:>width$}", short(scale.high), width = PLOT_WIDTH - low.len()));
         for (candidate, summary) in candidates.all.iter().zip(&row) {
-            let mean = summary.interval.map_or_else(|| "-".to_owned(), |interval| short(interval.mean));
+            let mean = estimate(summary.interval);
             let line = format!(
                 "  {:<3}{}  {mean} {}",
                 candidate.letter,
@@ -66,11 +67,14 @@ fn whiskers(summary: &Summary, scale: &Scale, glyphs: &Glyphs) -> String {
         cells[left..=right].fill(glyphs.line);
         (cells[left], cells[right]) = (glyphs.left, glyphs.right);
     }
-    cells[column(interval.mean)] = glyphs.mean;
+    cells[column(interval.value)] = glyphs.mean;
     cells.into_iter().collect()
 }
 
-const MARGIN: f64 = 16.0;
+pub const MARGIN: f64 = 16.0;
+/// Height of a line of text, and the number of characters in it.
+pub const LINE: f64 = 18.0;
+pub const LINE_LENGTH: usize = 115;
 const PANELS_A_ROW: usize = 3;
 const PANEL: f64 = 300.0;
 const GAP: f64 = 20.0;
@@ -84,7 +88,7 @@ const LEFT: f64 = 30.0;
 const LENGTH: f64 = 200.0;
 
 /// In a page, the rules of an SVG apply to all elements, so each names the class of the picture.
-pub const STYLE: &str = "\
+const STYLE: &str = "\
 .pessimist-chart text{font:12px ui-monospace,Menlo,Consolas,monospace;fill:#111}
 .pessimist-chart .title{font-size:17px;font-weight:bold}
 .pessimist-chart .figure{font-size:13px;font-weight:bold}
@@ -93,7 +97,40 @@ pub const STYLE: &str = "\
 .pessimist-chart .note{font-size:11px;fill:#444}
 .pessimist-chart .grid{stroke:#ddd}
 .pessimist-chart .axis{stroke:#777}
-.pessimist-chart .whisker{stroke-width:2.2;fill:none}";
+.pessimist-chart .whisker{stroke-width:2.2;fill:none}
+.pessimist-chart .level{font-size:10px;fill:#555;text-anchor:end}
+.pessimist-chart .setting{text-anchor:middle}
+.pessimist-chart .curve{stroke-width:1.6;fill:none}
+.pessimist-chart .bar{stroke-width:1.4;fill:none}";
+
+/// Returns a complete SVG file with this content.
+pub fn svg_file(width: f64, height: f64, body: &str) -> String {
+    format!(
+        "<svg xmlns=\"http://www.w3.org/2000/svg\" class=\"pessimist-chart\" width=\"{width:.0}\" height=\"{height:.0}\" \
+         viewBox=\"0 0 {width:.0} {height:.0}\">\n\
+         <style>{STYLE}</style>\n<rect width=\"100%\" height=\"100%\" fill=\"#fff\"/>\n{body}</svg>\n"
+    )
+}
+
+/// Draws the colour of a curve before its line in a legend.
+pub fn legend_dot(page: &mut String, y: f64, index: usize) {
+    let _ = writeln!(
+        page,
+        "<circle cx=\"{:.1}\" cy=\"{:.1}\" r=\"4.5\" fill=\"{}\"/>",
+        MARGIN + 5.0,
+        y - 4.0,
+        colour(index)
+    );
+}
+
+/// Writes a text in lines from `y` on, and returns the height of the next line.
+pub fn paragraph(page: &mut String, mut y: f64, words: &str) -> f64 {
+    for line in wrap(words, LINE_LENGTH, LINE_LENGTH) {
+        text(page, "note", MARGIN, y, &line);
+        y += LINE;
+    }
+    y
+}
 
 /// Returns the picture as a complete SVG file.
 pub fn svg(candidates: &Candidates) -> String {
@@ -103,23 +140,12 @@ pub fn svg(candidates: &Candidates) -> String {
     let rows = figures.len().div_ceil(PANELS_A_ROW) as f64;
     let width = 2.0 * MARGIN + PANELS_A_ROW as f64 * PANEL + (PANELS_A_ROW - 1) as f64 * GAP;
     let bottom = legend + rows * (height + GAP);
-    let whole = bottom + 62.0;
-    let mut page = format!(
-        "<svg xmlns=\"http://www.w3.org/2000/svg\" class=\"pessimist-chart\" width=\"{width:.0}\" height=\"{whole:.0}\" \
-         viewBox=\"0 0 {width:.0} {whole:.0}\">\n\
-         <style>{STYLE}</style>\n<rect width=\"100%\" height=\"100%\" fill=\"#fff\"/>\n"
-    );
+    let mut page = String::new();
     let changed = candidates.changed().map(|changed| format!(". {changed}")).unwrap_or_default();
     text(&mut page, "title", MARGIN, 30.0, &format!("Compared over {}{changed}", candidates.seeds()));
     for (index, line) in candidates.legend().iter().enumerate() {
         let y = 56.0 + 18.0 * index as f64;
-        let _ = writeln!(
-            page,
-            "<circle cx=\"{:.1}\" cy=\"{:.1}\" r=\"4.5\" fill=\"{}\"/>",
-            MARGIN + 5.0,
-            y - 4.0,
-            colour(index)
-        );
+        legend_dot(&mut page, y, index);
         text(&mut page, "world", MARGIN + 18.0, y, line);
     }
     for (index, (figure, row)) in figures.iter().enumerate() {
@@ -128,14 +154,19 @@ pub fn svg(candidates: &Candidates) -> String {
         panel(&mut page, candidates, figure, row);
         page.push_str("</g>\n");
     }
-    let note = "Dot: the mean of the runs. Whiskers: the 95 % confidence interval (Student's t; for shares of runs, Wilson's).";
-    text(&mut page, "note", MARGIN, bottom + 12.0, note);
+
+    let mut notes = vec![
+        "Dot: the mean of the runs, or a percentile of all operations. Whiskers: its 95 % confidence interval."
+            .to_owned(),
+    ];
     if candidates.all.len() > 1 {
-        let note = "> <  larger or smaller than in A, and the two intervals do not overlap.";
-        text(&mut page, "note", MARGIN, bottom + 28.0, note);
+        notes.push("> <  larger or smaller than in A, and the two intervals do not overlap.".to_owned());
     }
-    text(&mut page, "note", MARGIN, bottom + 44.0, &same.unwrap_or_default());
-    page + "</svg>\n"
+    if figures.iter().flat_map(|(_, row)| row).any(|summary| summary.count_cut_off() > 0) {
+        notes.push(format!("{CUT_OFF_WAIT} some runs."));
+    }
+    let height = notes.iter().chain(&same).fold(bottom + 12.0, |y, note| paragraph(&mut page, y, note));
+    svg_file(width, height, &page)
 }
 
 pub fn colour(index: usize) -> &'static str {
@@ -164,11 +195,11 @@ fn panel(page: &mut String, candidates: &Candidates, figure: &Figure, row: &[&Su
             let (low, high, top, foot) = (at(bounds.low), at(bounds.high), y - 5.0, y + 5.0);
             let path = format!("M{low:.1} {top:.1}V{foot:.1}M{low:.1} {y:.1}H{high:.1}M{high:.1} {top:.1}V{foot:.1}");
             let _ = write!(page, "<path class=\"whisker\" d=\"{path}\"/>");
-            let tooltip = format!("{} [{}, {}]", short(interval.mean), short(bounds.low), short(bounds.high));
+            let tooltip = format!("{} [{}, {}]", short(interval.value), short(bounds.low), short(bounds.high));
             let _ = write!(page, "<title>{tooltip}</title>");
         }
-        let _ = writeln!(page, "<circle cx=\"{:.1}\" cy=\"{y:.1}\" r=\"4.5\"/></g>", at(interval.mean));
-        let number = format!("{} {:1}", short(interval.mean), mark(row[0], summary));
+        let _ = writeln!(page, "<circle cx=\"{:.1}\" cy=\"{y:.1}\" r=\"4.5\"/></g>", at(interval.value));
+        let number = format!("{} {:1}", estimate(summary.interval), mark(row[0], summary));
         text(page, "number", PANEL, y + 4.0, &number);
     }
 }

@@ -17,11 +17,18 @@ pub fn json(candidates: &Candidates, with_values: bool) -> Vec<Value> {
 
 fn object(candidate: &Candidate, seeds: &Range<u64>, with_values: bool) -> Value {
     let measure = |summary: &Summary| {
-        let Interval { count, mean, bounds } = summary.interval?;
+        let Interval { count, value, bounds, .. } = summary.interval?;
         let mut object =
-            json!({"n": count, "mean": mean, "low": bounds.map(|it| it.low), "high": bounds.map(|it| it.high)});
+            json!({"n": count, "mean": value, "low": bounds.map(|it| it.low), "high": bounds.map(|it| it.high)});
+        if summary.count_cut_off() > 0 {
+            object["cut_off"] = json!(summary.count_cut_off());
+        }
         if with_values {
-            object["values"] = json!(summary.values);
+            object["values"] = summary.readings.iter().map(|reading| reading.map(|it| it.value)).collect();
+        }
+        if with_values && summary.count_cut_off() > 0 {
+            object["values_cut_off"] =
+                summary.readings.iter().map(|reading| reading.map(|it| it.is_cut_off)).collect();
         }
         Some((summary.figure.name.to_owned(), object))
     };

@@ -3,14 +3,14 @@
 
 use super::Named;
 use crate::story::verdicts::{affirmed, condition_words};
-use pessimist_check::measures::{Figure, Summary};
-use pessimist_check::{Claim, Later, Property, Ruling, Skip, condition_of};
+use pessimist_check::measures::{Figure, Reading, Summary};
+use pessimist_check::{Claim, Later, Property, Ruling, condition_of, skipped_faults};
 use pessimist_explore::{
     NamedClaim, NoVerdict, Repeatable, RunOutcome, Vigilance, broken_guarantees, cut_off, needed_end, shown_claims,
     unexpected,
 };
 use pessimist_node::{SimTime, SortedSet};
-use pessimist_scenario::{CheckedRun, Scenario, expected_failure, is_plot, skip_notes};
+use pessimist_scenario::{CheckedRun, Scenario, describe_skip, expected_failure, is_plot};
 use pessimist_trace::cut;
 use std::sync::LazyLock;
 
@@ -67,8 +67,8 @@ pub struct Checked {
     expectations: Vec<Option<bool>>,
     /// A later end, if this one has cut off the run's measures or a claim.
     pub needed_end: Option<SimTime>,
-    /// The sentences about the faults that never happened.
-    pub missed_faults: Vec<String>,
+    /// The position of each fault that has done nothing, with a sentence about it.
+    pub missed_faults: Vec<(usize, String)>,
 }
 
 /// The first rows of each scenario.
@@ -130,8 +130,9 @@ impl Checks {
         let expectations = self.expectations.iter().map(is_broken).collect();
 
         let needed_end = needed_end(judge).max(cut_off(scenario, &*run).map(|cut| cut.until));
-        let missed_faults = skip_notes(scenario, judge, Skip::spares_the_protocol);
-        Checked { outcome, properties, expectations, needed_end, missed_faults }
+        let missed_faults =
+            skipped_faults(judge).iter().map(|&(rule, skip)| (rule, describe_skip(scenario, rule, skip)));
+        Checked { outcome, properties, expectations, needed_end, missed_faults: missed_faults.collect() }
     }
 
     /// Returns the rows that are not zero everywhere. `scenarios` has the runs of each scenario.
@@ -186,7 +187,7 @@ type Happened<'a> = dyn Fn(&Checked) -> Option<bool> + 'a;
 impl FirstRows {
     fn add(&mut self, scenarios: &[Vec<&Checked>], figure: &'static Figure, happened: &Happened<'_>) {
         for (summaries, runs) in self.summaries.iter_mut().zip(scenarios) {
-            let values = runs.iter().map(|run| happened(run).map(|yes| f64::from(u8::from(yes))));
+            let values = runs.iter().map(|run| happened(run).map(|yes| Reading::exact(u8::from(yes).into())));
             summaries.push(figure.summary(values.collect()));
         }
     }

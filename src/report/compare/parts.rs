@@ -1,11 +1,11 @@
 //! `--by`: the measures of each client, of each site, or of each span of time.
 
-use super::Named;
 use super::outcomes::CUT_OFF_MEANING;
 use super::results::{Candidate, Candidates, common_end};
+use super::{CUT_OFF_WAIT, Named, estimate};
 use pessimist_check::Measures;
 use pessimist_check::client_history::Call;
-use pessimist_check::measures::{Summary, short, summaries};
+use pessimist_check::measures::{Summary, summaries};
 use pessimist_explore::cut_off;
 use pessimist_kernel::Plan;
 use pessimist_node::{SimSpan, SimTime, SortedMap};
@@ -51,8 +51,7 @@ impl std::fmt::Display for By {
 
 /// The parts of one run.
 pub struct MeasuredParts {
-    /// The figures of each part.
-    figures: Vec<Vec<Option<f64>>>,
+    parts: Vec<Measures>,
     /// A later end, if this one has cut off the figures.
     needed_end: Option<SimTime>,
 }
@@ -105,7 +104,7 @@ impl Division {
     pub fn measure(&self, scenario: &Scenario, run: &CheckedRun) -> MeasuredParts {
         let parts = Measures::of_parts(&run.judge, run.end, self.names.len(), &|call| self.part_of(call));
         let needed_end = cut_off(scenario, run).map(|cut| cut.until);
-        MeasuredParts { figures: parts.iter().map(Measures::figures).collect(), needed_end }
+        MeasuredParts { parts, needed_end }
     }
 
     fn part_of(&self, call: &Call) -> Option<usize> {
@@ -128,7 +127,7 @@ impl Candidates {
         let mut candidates = Vec::new();
         for (((called, scenario), division), runs) in scenarios.iter().zip(divisions).zip(runs) {
             for (part, name) in division.names.iter().enumerate() {
-                let of_part: Vec<Vec<Option<f64>>> = runs.iter().map(|run| run.figures[part].clone()).collect();
+                let of_part: Vec<&Measures> = runs.iter().map(|run| &run.parts[part]).collect();
                 let mut summaries = summaries(&of_part);
                 // Messages belong to no part.
                 summaries.retain(|summary| summary.figure.name != "messages_per_operation");
@@ -138,7 +137,14 @@ impl Candidates {
         if candidates.iter().all(Candidate::is_without_clients) {
             return Err("there are no client operations to measure: leave out --by".to_owned());
         }
-        Ok(Candidates { all: candidates, seeds, changes: Vec::new(), broken: Vec::new(), needed_end })
+        Ok(Candidates {
+            all: candidates,
+            seeds,
+            changes: Vec::new(),
+            broken: Vec::new(),
+            own: Vec::new(),
+            needed_end,
+        })
     }
 }
 
@@ -149,7 +155,7 @@ const NAME_WIDTH: usize = 16;
 pub fn part_tables(candidates: &Candidates) -> Vec<String> {
     let value = |candidate: &Candidate, figure: &str| {
         let summary: &Summary = candidate.summaries.iter().find(|summary| summary.figure.name == figure)?;
-        summary.interval.map(|interval| short(interval.mean))
+        summary.interval.is_some().then(|| estimate(summary.interval))
     };
     let is_used = |(.., figure): &&(&str, &str, &str)| {
         candidates.all.iter().any(|candidate| value(candidate, figure).is_some())
@@ -170,7 +176,11 @@ pub fn part_tables(candidates: &Candidates) -> Vec<String> {
         }
         lines.push(String::new());
     }
-    lines.push(format!("Means over {}. An operation belongs to the time at which it begins.", candidates.seeds()));
+    let seeds = candidates.seeds();
+    lines.extend(hung("", &format!("Means over {seeds}, and percentiles of all their operations. An operation belongs to the time at which it begins.")));
+    if candidates.all.iter().flat_map(|candidate| &candidate.summaries).any(|summary| summary.count_cut_off() > 0) {
+        lines.push(format!("{CUT_OFF_WAIT} some runs."));
+    }
     if candidates.needed_end.is_some() {
         lines.extend(hung("", &format!("Some runs end early. {CUT_OFF_MEANING}")));
     }

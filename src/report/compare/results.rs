@@ -1,13 +1,12 @@
-//! The results of a comparison: the outcomes of each candidate's runs, the measures of its clients, and the leaders, for scenarios without
-//! client operations.
+//! The results of a comparison: the outcomes and the measures of each candidate's runs.
 
-use super::Named;
-use super::outcomes::{Checked, Checks};
+use super::outcomes::{Checked, Checks, FAILS};
+use super::runs::{RunResults, notes, own_figures, rows};
+use super::{Distributions, Named};
 use crate::commands::with_variant;
-use pessimist_check::measures::{Figure, Summary, summaries};
-use pessimist_check::{Measure, Measures, Property, measure_of};
+use pessimist_check::measures::{Figure, Summary};
 use pessimist_node::{SimTime, SortedMap};
-use pessimist_scenario::{CheckedRun, Scenario};
+use pessimist_scenario::Scenario;
 use pessimist_trace::{count_of, listed};
 use std::ops::Range;
 
@@ -20,10 +19,9 @@ pub struct Candidate {
     pub title: String,
     /// The measured part of the runs, with `--by`: `ann`.
     pub part: Option<String>,
-    /// All measures: first the results for promises, then [`FIGURES`](pessimist_check::measures::FIGURES), then the measures of leaders
-    /// and messages, if they are shown. Every `Candidate` has the same list.
+    /// All measures: the results for properties, the scenarios' own measures, and ours. Every `Candidate` has the same list.
     pub summaries: Vec<Summary>,
-    /// Sentences on its faults: they are outside the protocol's model, or have happened in no run.
+    /// Sentences on faults that are outside the protocol's model or have done nothing, and on measures that runs lack.
     pub notes: Vec<String>,
 }
 
@@ -53,15 +51,21 @@ impl Candidate {
         self.scenario_name() + &part
     }
 
+    /// Returns its variant, or else its scenario, with the part of the runs if it measures only a part.
+    pub fn short_name(&self) -> String {
+        let name = self.variant.as_ref().unwrap_or(&self.scenario);
+        self.part.as_ref().map_or_else(|| name.clone(), |part| format!("{name}, {part}"))
+    }
+
     /// Returns the number of its runs that a share counts.
     pub fn runs_with(&self, share: &Figure) -> usize {
         let summary = self.summaries.iter().find(|summary| summary.figure.name == share.name);
-        summary.map_or(0, |summary| summary.values.iter().filter(|value| **value == Some(1.0)).count())
+        summary.map_or(0, |summary| summary.readings.iter().flatten().filter(|it| it.value > 0.0).count())
     }
 
     pub fn is_without_clients(&self) -> bool {
         let mut operations = self.summaries.iter().filter(|summary| summary.figure.name == "operations");
-        operations.all(|summary| summary.values.iter().all(|asked| *asked == Some(0.0)))
+        operations.all(|summary| summary.readings.iter().flatten().all(|asked| asked.value == 0.0))
     }
 }
 
@@ -73,6 +77,8 @@ pub struct Candidates {
     pub changes: Vec<String>,
     /// The rows of the properties and expectations that some run breaks, each with its subject in words.
     pub broken: Vec<(&'static Figure, String)>,
+    /// The measures that the scenarios define themselves.
+    pub own: Vec<&'static Figure>,
     /// An end that cuts off none of the runs, if theirs has cut off some.
     pub needed_end: Option<SimTime>,
 }
@@ -93,11 +99,26 @@ impl Candidates {
         for (index, Summary { figure, .. }) in self.all[0].summaries.iter().enumerate() {
             let row: Vec<&Summary> = self.all.iter().map(|candidate| &candidate.summaries[index]).collect();
             let repeats = |(_, last): &(_, Vec<&Summary>)| row.iter().zip(last).all(|(one, last)| one.repeats(last));
-            if row.iter().any(|one| one.interval.is_some()) && !rows.last().is_some_and(repeats) {
+            if self.has_values(index) && !rows.last().is_some_and(repeats) {
                 rows.push((figure, row));
             }
         }
         rows
+    }
+
+    /// Returns whether any run has the measure at this index of the summaries.
+    pub fn has_values(&self, index: usize) -> bool {
+        self.all.iter().any(|candidate| candidate.summaries[index].interval.is_some())
+    }
+
+    /// Returns the sentence that names what runs break; `None` if they only fail in other ways.
+    pub fn verdict(&self) -> Option<String> {
+        let broken: Vec<String> = self.broken.iter().map(|(_, words)| words.clone()).collect();
+        if !broken.is_empty() {
+            return Some(format!("Runs BREAK {}.", listed(&broken)));
+        }
+        let is_well = self.all.iter().all(|candidate| candidate.runs_with(&FAILS) == 0 && candidate.part.is_none());
+        is_well.then(|| "No run breaks a property that was checked.".to_owned())
     }
 
     /// Returns the measures that differ, to be drawn, and a sentence that lists those that are the same in all.
@@ -112,6 +133,13 @@ impl Candidates {
     /// Returns whether no client performs any operation in any run.
     pub fn are_without_clients(&self) -> bool {
         self.all.iter().all(Candidate::is_without_clients)
+    }
+
+    /// Returns the distributions of one measure, with a curve for each candidate.
+    pub fn distributions(&self, name: &str) -> Result<Distributions, String> {
+        let is_one_scenario = self.all.iter().all(|candidate| candidate.scenario == self.all[0].scenario);
+        let label = if is_one_scenario { Candidate::short_name } else { Candidate::name };
+        Distributions::new(self, self.all.iter().map(label).collect(), name)
     }
 
     /// Returns the legend: the letters with the scenarios' names, one per line.
@@ -149,54 +177,54 @@ impl Candidates {
 /// Returns `>` if an interval is above that of the first scenario and does not overlap it, `<` if it is below.
 pub fn mark(first: &Summary, other: &Summary) -> &'static str {
     let bounds = |summary: &Summary| summary.interval.and_then(|interval| interval.bounds);
-    match (bounds(first), bounds(other)) {
-        (Some(first), Some(other)) if other.is_above(&first) => ">",
-        (Some(first), Some(other)) if first.is_above(&other) => "<",
+    // Nothing is known to lie above a lower bound.
+    let is_above = |high: &Summary, low: &Summary| {
+        low.interval.is_some_and(|interval| !interval.is_lower_bound)
+            && bounds(high).zip(bounds(low)).is_some_and(|(high, low)| high.is_above(&low))
+    };
+    match (is_above(other, first), is_above(first, other)) {
+        (true, _) => ">",
+        (_, true) => "<",
         _ => "",
     }
 }
 
-impl Candidates {
-    /// Summarizes whole runs.
-    pub fn from_runs(scenarios: &[Named], results: &Results, seeds: Range<u64>) -> Candidates {
-        let mut candidates = Candidates::with_client_measures(scenarios, results, seeds);
-        if candidates.all.iter().any(Candidate::is_without_clients) {
-            for (candidate, runs) in candidates.all.iter_mut().zip(&results.runs) {
-                candidate.summaries.extend(cluster_rows(runs, runs.iter().any(|run| run.has_terms)));
-            }
-        }
-        candidates
-    }
+/// The measures that a table leaves out if all its scenarios have clients.
+const WITHOUT_CLIENTS: [&str; 5] = ["elections", "leaders", "messages", "leaderless_ms", "longest_leaderless_ms"];
 
-    /// Summarizes the outcomes and the measures of clients.
-    pub(super) fn with_client_measures(scenarios: &[Named], results: &Results, seeds: Range<u64>) -> Candidates {
+impl Candidates {
+    /// Summarizes whole runs. Each `values` scenarios in a row differ only in the value of a setting.
+    pub fn from_runs(scenarios: &[Named], results: &Results, seeds: Range<u64>, values: usize) -> Candidates {
         let checked: Vec<Vec<&Checked>> =
             results.runs.iter().map(|runs| runs.iter().map(|run| &run.checked).collect()).collect();
-        let first_rows = results.checks.first_rows(&checked);
+        let (first_rows, own) = (results.checks.first_rows(&checked), own_figures(scenarios));
 
         let mut all = Vec::new();
-        for (index, mut rows) in first_rows.summaries.into_iter().enumerate() {
+        for (index, mut summaries) in first_rows.summaries.into_iter().enumerate() {
             let ((called, scenario), runs) = (&scenarios[index], &results.runs[index]);
-            rows.push(EDITS_LOST.summary(runs.iter().map(|run| run.edits_lost).collect()));
-            rows.extend(summaries(&Vec::from_iter(runs.iter().map(|run| run.figures.clone()))));
-            rows.push(IN_DOUBT.summary(runs.iter().map(|run| run.in_doubt).collect()));
+            let curve = &results.runs[index - index % values..][..values];
+            summaries.extend(rows(scenario, runs, &own, curve.iter().flatten().any(|run| run.has_terms)));
 
-            let notes = fault_notes(runs, results.excluded[index].as_ref());
-            all.push(Candidate { notes, ..Candidate::new(index, called, scenario, None, rows) });
+            let mut notes = notes(scenario, runs);
+            notes.extend(
+                results.excluded[index].clone().filter(|_| runs.iter().any(|it| it.checked.breaks_something())),
+            );
+            all.push(Candidate { notes, ..Candidate::new(index, called, scenario, None, summaries) });
         }
 
         let needed_end = common_end(scenarios, checked.iter().flatten().filter_map(|run| run.needed_end));
-        Candidates { all, seeds, changes: Vec::new(), broken: first_rows.broken, needed_end }
+        Candidates { all, seeds, changes: Vec::new(), broken: first_rows.broken, own, needed_end }
     }
-}
 
-/// Names the faults that have happened in none of these runs. Adds the note `excluded` if a run breaks something.
-fn fault_notes(runs: &[RunResults], excluded: Option<&String>) -> Vec<String> {
-    let is_in_all = |note: &&String| runs.iter().all(|run| run.checked.missed_faults.contains(note));
-    let missed = runs.iter().take(1).flat_map(|run| &run.checked.missed_faults).filter(is_in_all);
-
-    let is_broken = runs.iter().any(|run| run.checked.breaks_something());
-    missed.map(|note| format!("{note}.")).chain(excluded.filter(|_| is_broken).cloned()).collect()
+    /// Leaves out the measures of leaders and messages, if those of clients say more.
+    pub fn shortened(mut self) -> Candidates {
+        if !self.all.iter().any(Candidate::is_without_clients) {
+            let is_kept =
+                |name: &str| !WITHOUT_CLIENTS.contains(&name) || self.own.iter().any(|own| own.name == name);
+            self.all.iter_mut().for_each(|it| it.summaries.retain(|summary| is_kept(summary.figure.name)));
+        }
+        self
+    }
 }
 
 /// Returns one end for all scenarios that is as late as their runs need, and shortens none; `None` if no run needs a later end.
@@ -208,72 +236,4 @@ pub fn common_end(scenarios: &[Named], needed: impl Iterator<Item = SimTime>) ->
 pub fn letter(index: usize) -> String {
     let letter = char::from(b'A' + (index % 26) as u8);
     if index < 26 { letter.to_string() } else { format!("{letter}{}", index / 26) }
-}
-
-/// For documents: the mean number of edits that a device hides although their authors had not heard that they were removed.
-static EDITS_LOST: Figure = Figure::number("honest_edits_lost", Measure::HonestEditsLost.words());
-
-/// For atomic commit: the longest time for which a participant did not know the decision.
-static IN_DOUBT: Figure = Figure::number("in_doubt_ms", Measure::InDoubtMs.words());
-
-const MESSAGES: &str = "messages";
-
-/// The measures that need no clients.
-static OF_CLUSTER: [Figure; 5] = [
-    Figure::number("elections", Measure::Elections.words()),
-    Figure::number("leaders", Measure::Leaders.words()),
-    Figure::number(MESSAGES, Measure::Sent.words()),
-    Figure::number("leaderless_ms", Measure::LeaderlessMs.words()),
-    Figure::number("longest_leaderless_ms", Measure::LongestLeaderlessMs.words()),
-];
-
-/// The results of one run.
-pub struct RunResults {
-    figures: Vec<Option<f64>>,
-    checked: Checked,
-    /// `None` if no device declares which changes it shows.
-    edits_lost: Option<f64>,
-    /// `None` if no node was prepared.
-    in_doubt: Option<f64>,
-    /// Whether a node has stood for election or has led.
-    pub(super) has_terms: bool,
-    pub(super) has_leader: bool,
-    /// The values of [`OF_CLUSTER`].
-    cluster: [f64; 5],
-}
-
-impl RunResults {
-    /// Evaluates a run that was [checked](Checks::check).
-    pub fn from_run(judged: &CheckedRun, checked: Checked, measures: &Measures) -> Self {
-        let judge = &judged.judge;
-        let count = |measure| judge.history().count(measure) as f64;
-        let cluster = [
-            count(Measure::Elections),
-            count(Measure::Leaders),
-            count(Measure::Sent),
-            count(Measure::LeaderlessMs),
-            (judge.history().longest_leaderless(judged.end).0 / 1_000_000) as f64,
-        ];
-        let shows_changes = judge.judged(Property::Authorised) > 0;
-        let edits_lost = shows_changes.then(|| judge.count(Measure::HonestEditsLost) as f64);
-        RunResults {
-            figures: judge.figures(measures),
-            checked,
-            edits_lost,
-            in_doubt: measure_of(judge, Measure::InDoubtMs, judged.end),
-            has_terms: judge.history().count(Measure::Terms) > 0,
-            has_leader: judge.history().count(Measure::Leaders) > 0,
-            cluster,
-        }
-    }
-}
-
-/// Returns the rows about leaders and messages. If the protocol `has_leaders`, a run that never elects one counts too: it is the worst
-/// run, and a mean without it would look too good.
-pub fn cluster_rows(runs: &[RunResults], has_leaders: bool) -> Vec<Summary> {
-    let row = |(index, figure): (usize, &'static Figure)| {
-        let applies = has_leaders || figure.name == MESSAGES;
-        figure.summary(runs.iter().map(|run| applies.then_some(run.cluster[index])).collect())
-    };
-    OF_CLUSTER.iter().enumerate().map(row).collect()
 }

@@ -1,8 +1,9 @@
 //! Measures as a table: a column for each scenario or variant, a row for each measure.
 
 use super::outcomes::CUT_OFF_MEANING;
-use super::results::{Candidate, Candidates, mark};
-use pessimist_check::measures::{Summary, short};
+use super::results::{Candidates, mark};
+use super::{CUT_OFF_WAIT, estimate};
+use pessimist_check::measures::{Interval, Summary, short};
 use pessimist_trace::{COLUMNS, count_of, hung, listed, width};
 
 /// Number of spaces between two columns.
@@ -51,12 +52,10 @@ fn tables(widths: &[usize], label: usize) -> Vec<Vec<usize>> {
 
 /// Formats a row's cells: `94.1 [93.8, 94.4] >`.
 fn cells(row: &[&Summary]) -> Vec<String> {
-    let mean = |summary: &Summary| summary.interval.map_or_else(|| "-".to_owned(), |interval| short(interval.mean));
+    let mean = |summary: &Summary| estimate(summary.interval);
     let width = row.iter().map(|summary| mean(summary).len()).max().unwrap_or(0);
     let cell = |summary: &&Summary| {
-        let bounds = summary.interval.and_then(|interval| interval.bounds);
-        let bounds = bounds.map(|bounds| (short(bounds.low), short(bounds.high))).filter(|(low, high)| low != high);
-        let bounds = bounds.map_or_else(String::new, |(low, high)| format!(" [{low}, {high}]"));
+        let bounds = bounds_text(summary);
         let mark = mark(row[0], summary);
         let mark = if mark.is_empty() { String::new() } else { format!(" {mark}") };
         format!("{:>width$}{bounds}{mark}", mean(summary))
@@ -64,9 +63,23 @@ fn cells(row: &[&Summary]) -> Vec<String> {
     row.iter().map(cell).collect()
 }
 
+/// Formats the interval that follows a number: ` [93.8, 94.4]`. It is empty if both ends look the same.
+pub fn bounds_text(summary: &Summary) -> String {
+    let Some((interval, bounds)) = summary.interval.and_then(|it| Some((it, it.bounds?))) else {
+        return String::new();
+    };
+    match (short(bounds.low), estimate(Some(Interval { value: bounds.high, ..interval }))) {
+        (low, _) if low == short(bounds.high) => String::new(),
+        (low, high) => format!(" [{low}, {high}]"),
+    }
+}
+
 fn remarks(candidates: &Candidates) -> Vec<String> {
     let mut lines = vec![format!("Means over {}. [ ] is the 95 % confidence interval:", candidates.seeds())];
-    lines.push("the true mean probably lies in it. It is left out if both ends look the same.".to_owned());
+    lines.push("the true value probably lies in it. It is left out if both ends look the same.".to_owned());
+    if candidates.figures().iter().any(|(figure, _)| figure.is_latency()) {
+        lines.push("p50, p99 and max are those of all answered operations of all runs.".to_owned());
+    }
     if candidates.seeds.end - candidates.seeds.start == 1 {
         lines.push("One run is not enough for a comparison: use more seeds.".to_owned());
     }
@@ -74,7 +87,7 @@ fn remarks(candidates: &Candidates) -> Vec<String> {
         lines.push("> <  larger or smaller than in A, and the two intervals do not overlap.".to_owned());
     }
     if candidates.are_without_clients() {
-        lines.push("There are no client operations: only leaders and messages are measured.".to_owned());
+        lines.push("There are no client operations, so availability and latency are not measured.".to_owned());
     }
     if candidates.needed_end.is_some() {
         lines.extend(hung("", &format!("Some runs end early. {CUT_OFF_MEANING}")));
@@ -82,24 +95,33 @@ fn remarks(candidates: &Candidates) -> Vec<String> {
     for (note, letters) in candidates.notes(|index| candidates.all[index].letter.clone()) {
         lines.extend(hung("", &format!("In {letters}: {note}")));
     }
-    let runs = candidates.seeds.end - candidates.seeds.start;
     for (figure, row) in candidates.figures() {
-        let partly = |(candidate, summary): (&Candidate, &&Summary)| {
-            let count = summary.interval.map_or(0, |interval| interval.count);
-            (0 < count && count < runs)
-                .then(|| format!("{} of {}", count_of(count as usize, "run"), candidate.letter))
-        };
-        let partly: Vec<String> = candidates.all.iter().zip(&row).filter_map(partly).collect();
-        if !partly.is_empty() {
-            lines.extend(hung(
-                "",
-                &format!(
-                    "The row \"{}\" counts only {}. The other runs have no such value.",
-                    figure.words,
-                    listed(&partly)
-                ),
-            ));
-        }
+        lines.extend(
+            row_remarks(candidates, &row).iter().flat_map(|it| hung("", &format!("\"{}\": {it}", figure.words))),
+        );
     }
     lines
+}
+
+/// Returns the sentences that say which numbers of a row leave out runs, are lower bounds, or have no interval.
+fn row_remarks(candidates: &Candidates, row: &[&Summary]) -> Vec<String> {
+    let runs = candidates.seeds.clone().count();
+    let list = |count: &dyn Fn(&Summary) -> usize| {
+        let counts = candidates.all.iter().zip(row).map(|(candidate, summary)| (&candidate.letter, count(summary)));
+        let counts = counts.filter(|(_, count)| *count > 0);
+        let parts: Vec<String> =
+            counts.map(|(letter, count)| format!("{} of {letter}", count_of(count, "run"))).collect();
+        (!parts.is_empty()).then(|| listed(&parts))
+    };
+
+    let partial = list(&|summary| summary.interval.map_or(0, |interval| interval.count as usize % runs));
+    let is_rough = |summary: &&Summary| {
+        runs > 1 && summary.figure.is_percentile() && summary.interval.is_some_and(|it| it.bounds.is_none())
+    };
+    let remarks = [
+        partial.map(|runs| format!("This row counts only {runs}. The other runs have no such value.")),
+        list(&Summary::count_cut_off).map(|runs| format!("{CUT_OFF_WAIT} {runs}.")),
+        row.iter().any(is_rough).then(|| "There are too few operations for an interval. Use more seeds.".to_owned()),
+    ];
+    remarks.into_iter().flatten().collect()
 }

@@ -3,9 +3,10 @@
 
 use super::{Gauge, Kind, last_boot};
 use pessimist_explain::{History, distinct};
-use pessimist_node::{Datum, EventId, Fact, Key, NodeId, SortedMap};
+use pessimist_node::{Datum, EventId, Fact, Key, NodeId, SortedMap, SortedSet};
 use pessimist_scenario::Shown;
 use pessimist_trace::{Trace, side_by_side};
+use std::sync::{Mutex, PoisonError};
 
 /// Maximum number of items of a list that a gauge shows, from its end. Our choice, like the next two limits.
 const MOST_ITEMS: usize = 6;
@@ -23,7 +24,12 @@ pub struct ValueIndex {
     stores: Vec<EventId>,
     /// Whether each node is compared with others.
     is_replica: Vec<bool>,
+    /// The results for the moment that was read last. All nodes of a picture need the same ones.
+    minorities: Mutex<(Option<EventId>, Minorities)>,
 }
+
+/// For a key and the first node of a group, the replicas whose values at most half of the running ones have.
+type Minorities = SortedMap<(Key, NodeId), SortedSet<NodeId>>;
 
 /// The facts about one key.
 #[derive(Default)]
@@ -136,11 +142,21 @@ impl Moment<'_> {
 
     /// Returns whether a node is a replica of a key, and at most half of the running replicas have its values.
     fn differs(&self, key: &Key, node: NodeId) -> bool {
-        let replicas = self.replicas(key, node);
-        let known = |replica: NodeId| self.known(key, replica);
-        let (Some(own), true) = (known(node), replicas.contains(&node)) else { return false };
-        let all: Vec<&[Datum]> = replicas.into_iter().filter_map(known).collect();
-        all.iter().filter(|values| **values == own).count() * 2 <= all.len()
+        let (at, minorities) = &mut *self.index.minorities.lock().unwrap_or_else(PoisonError::into_inner);
+        if at.replace(self.at) != Some(self.at) {
+            minorities.clear();
+        }
+        let group = self.trace.cluster().group_of(node).members[0];
+        minorities.entry((key.clone(), group)).or_insert_with(|| self.minority(key, node)).contains(&node)
+    }
+
+    fn minority(&self, key: &Key, node: NodeId) -> SortedSet<NodeId> {
+        let known = |replica: NodeId| Some((replica, self.known(key, replica)?));
+        let all: Vec<(NodeId, &[Datum])> = self.replicas(key, node).into_iter().filter_map(known).collect();
+
+        let mut counts: SortedMap<&[Datum], usize> = SortedMap::new();
+        all.iter().for_each(|(_, values)| *counts.entry(values).or_default() += 1);
+        all.iter().filter(|(_, values)| counts[values] * 2 <= all.len()).map(|(replica, _)| *replica).collect()
     }
 
     /// Returns the values of a key at a running node. They are unknown after a restart, until the node declares them again.

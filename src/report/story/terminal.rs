@@ -9,14 +9,16 @@ use super::verdicts::{
 };
 use super::violations::EXPLANATION_LINES;
 use crate::commands::{RunCommand, ScenarioCommand, with_variant};
+use crate::compare::end_of_waits;
 use crate::diagram::{MOST_WHOLE, Medium, REASON_LINES, Room, Told, tables};
+use pessimist_check::measures::{OwnKind, OwnMeasure, short};
 use pessimist_check::{Claim, Judge, Measure, Property, Ruling, Skip, Verdict, Violation};
 use pessimist_explain::{Chart, Posed, Printed, RunIndex, Story, StoryInput};
 use pessimist_explore::{leader_note, regression_note};
 use pessimist_node::{EventId, Fact, Fault};
 use pessimist_scenario::{
     RecordedRun, Recovery, Runner, Scenario, Waiting, describe_recorded_stall, exclusion_note, is_changed, is_plot,
-    is_regression_test, skip_notes, stall_lines, unchecked_note, waiting_for,
+    is_regression_test, own_measures, skip_notes, stall_lines, unchecked_note, waiting_for,
 };
 use pessimist_trace::{COLUMNS, wrap};
 
@@ -256,9 +258,12 @@ impl TerminalStory<'_> {
         input.title = scenario.title.clone();
         input.seed = scenario.plan.seed;
         input.setting = in_words(scenario);
+        let mut measures: Vec<String> =
+            own_measures(scenario).iter().map(|it| describe_measure(it, scenario, opened)).collect();
         if verbose || opened.judge.history().count(Measure::Invoked) >= MIN_MEASURED {
-            input.measures = (self.measures)();
+            measures.extend(Some((self.measures)()).filter(|text| !text.is_empty()));
         }
+        input.measures = measures.join("; ");
         input.digest = opened.session.digest().map(str::to_owned);
         input.next = self.next(rulings, shown);
         input
@@ -319,4 +324,15 @@ fn leap_note(scenario: &Scenario, judge: &Judge) -> Option<String> {
 
     has_leapt
         .then(|| "the true time ignores leap seconds, so a clock that follows one is a second behind it".to_owned())
+}
+
+/// Describes one of the scenario's own measures: `downtime 287 ms`.
+fn describe_measure(measure: &OwnMeasure, scenario: &Scenario, opened: &RecordedRun) -> String {
+    let name = &measure.name;
+    let unit = if let OwnKind::Time(_) = measure.kind { " ms" } else { "" };
+    match measure.read(&opened.judge, end_of_waits(scenario, opened.session.over(), opened.session.end())) {
+        Ok(reading) if reading.is_cut_off => format!("{name} not over after {}{unit}", short(reading.value)),
+        Ok(reading) => format!("{name} {}{unit}", short(reading.value)),
+        Err(why) => format!("{name} has no value: {why}"),
+    }
 }

@@ -31,7 +31,7 @@ impl FieldKind {
             "title" | "intro" | "look" | "lesson" => FieldKind::Narrative,
             "source" | "simplified" | "words" => FieldKind::Background,
             "expect" | "hunt" | "inherits" => FieldKind::Claim,
-            "ask" | "show" | "prices" | "explore" | "prove" | "variants" => FieldKind::Tool,
+            "ask" | "show" | "measures" | "prices" | "explore" | "prove" | "variants" => FieldKind::Tool,
             _ => FieldKind::Run,
         }
     }

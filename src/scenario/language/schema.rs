@@ -9,6 +9,7 @@ pub use super::values::{At, Chance, Pairs};
 use super::words::{ActionText, KeysText, LawText, OpText, PatternText, Who};
 use crate::resolve::boot_choices::BootChoiceText;
 use crate::resolve::explore::ExploreText;
+use crate::resolve::measures::MeasureText;
 use crate::resolve::schedule::ScheduleText;
 use pessimist_check::{Answer, Claim, shapes};
 use pessimist_kernel::{Link, OnCut, Order};
@@ -102,6 +103,8 @@ pub struct File {
     pub inherits: Option<Vec<String>>,
     /// The choices that nodes make in their first boot.
     pub boot_choices: Option<Vec<BootChoiceText>>,
+    /// The scenario's own measures, by name.
+    pub measures: Option<Pairs<At<MeasureText>>>,
 }
 
 /// The effects that a disk sync holds back until it completes.

@@ -44,6 +44,7 @@ pub const TOPICS: &[Topic] = &[
     topic!("story", "title look intro lesson source simplified show", "picture"),
     topic!("variants", "variants seed until events", "set setting"),
     topic!("searches", "explore hunt prove schedule boot_choices regression inherits", "proof model-checking"),
+    topic!("measures", "measures", "experiment metric percentile quantile"),
     topic!("prices", "prices", "cost"),
 ];
 

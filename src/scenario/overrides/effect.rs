@@ -6,7 +6,7 @@ use pessimist_node::SimTime;
 /// Returns why a change of the usual link or disk reaches no node; `None` if it reaches one, or if neither has changed.
 pub fn reason_for_none(before: &Plan, after: &Plan) -> Option<&'static str> {
     let has_same_links =
-        before.link != after.link && after.cluster.len() > 1 && links_in_use(before) == links_in_use(after);
+        before.link != after.link && after.cluster.len() > 1 && links_in_use(before).eq(links_in_use(after));
     let has_own_disks = before.disk != after.disk && after.cluster.ids().all(|node| after.disks.contains_key(&node));
 
     if before.link.loss_ppm != after.link.loss_ppm && replaces_all_loss(after) {
@@ -30,9 +30,11 @@ pub fn replaces_all_loss(plan: &Plan) -> bool {
 }
 
 /// Returns the settings that apply between each two nodes.
-fn links_in_use(plan: &Plan) -> Vec<Link> {
+fn links_in_use(plan: &Plan) -> impl Iterator<Item = Link> {
     let pairs = plan.cluster.ids().flat_map(|from| plan.cluster.ids().map(move |to| (from, to)));
-    let links = pairs.filter(|(from, to)| from != to).map(|pair| plan.links.get(&pair).unwrap_or(&plan.link).clone());
+    // If all links are alike, one stands for all.
+    let pairs = pairs.filter(|(from, to)| from != to).take(if plan.links.is_empty() { 1 } else { usize::MAX });
+    let links = pairs.map(|pair| plan.links.get(&pair).unwrap_or(&plan.link).clone());
 
-    links.map(|link| if link.order == Order::Fifo { Link { reorder_ppm: 0, ..link } } else { link }).collect()
+    links.map(|link| if link.order == Order::Fifo { Link { reorder_ppm: 0, ..link } } else { link })
 }

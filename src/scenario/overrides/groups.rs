@@ -8,6 +8,7 @@ use crate::tree::{text, value, value_mut};
 use crate::{Registry, Scenario};
 use pessimist_kernel::CLIENTS;
 use pessimist_node::{Cluster, Group};
+use std::collections::BTreeSet;
 
 /// The places where a scenario has a map with an entry for a node.
 const BY_NODE: [&[&str]; 5] = [&["clocks"], &["disks"], &["service"], &["contacts"], &["words", "nodes"]];
@@ -55,7 +56,7 @@ pub fn resize(tree: &mut Node, group: &str, typed: &str) -> Checked<()> {
     };
 
     let before = strings(members);
-    let mut taken: Vec<String> = groups(tree).iter().flat_map(|(_, members)| strings(members)).collect();
+    let mut taken: BTreeSet<String> = groups(tree).iter().flat_map(|(_, members)| strings(members)).collect();
     taken.extend(names(tree));
     let added = next_names(group, &before).filter(|name| !taken.contains(name));
     let after: Vec<String> = before.iter().cloned().chain(added).take(size).collect();

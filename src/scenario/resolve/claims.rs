@@ -46,12 +46,24 @@ pub fn check_claim(names: &Names, root: &Node, at: &At<Claim>) -> Checked<()> {
     if *after == Some(Since::RunEnd) && !matches!(claim, Claim::Eventually { within: None, .. }) {
         return Err(at.mistake("nothing follows the end of a run").label("write  Eventually(that: .., after: End)"));
     }
-    if let Some(after) = after
-        && let Some(label) = after.label()
-    {
-        names.since(after, &placed(root, &at.span, label))?;
-    }
+    check_since(names, root, &at.span, after.as_ref())?;
     check_label(names, root, &at.span, claim.label())
+}
+
+pub fn check_since(names: &Names, root: &Node, within: &Span, since: Option<&Since>) -> Checked<()> {
+    match since.zip(since.and_then(Since::label)) {
+        Some((since, label)) => names.since(since, &placed(root, within, label)).map(drop),
+        None => Ok(()),
+    }
+}
+
+pub fn check_count(names: &Names, root: &Node, within: &Span, text: &str) -> Checked<Condition> {
+    Condition::parse_count(text, &names_in_conditions(&names.cluster, names.keys.clone(), Some(labels(names))))
+        .map_err(|problem| underlined(&problem, text, placed(root, within, text).span))
+}
+
+fn labels(names: &Names) -> Vec<String> {
+    names.rules.iter().filter_map(|rule| rule.label.clone()).collect()
 }
 
 pub fn check_state(names: &Names, root: &Node, at: &At<State>) -> Checked<()> {
@@ -70,8 +82,8 @@ pub fn check_label(names: &Names, root: &Node, within: &Span, label: Option<&str
 }
 
 pub fn check_condition(names: &Names, root: &Node, within: &Span, text: &str) -> Checked<Condition> {
-    let labels = names.rules.iter().filter_map(|rule| rule.label.clone()).collect();
-    parse(text, &names.cluster, names.keys.clone(), Some(labels)).map_err(|problem| {
+    let known = names_in_conditions(&names.cluster, names.keys.clone(), Some(labels(names)));
+    Condition::parse(text, &known).map_err(|problem| {
         let mistake = underlined(&problem, text, placed(root, within, text).span);
         let is_misspelt = problem
             .unknown
@@ -154,7 +166,8 @@ pub fn check_functions<'a>(
     let mut names = used.filter(|condition| condition.is_function()).map(|condition| condition.text());
     let Some(name) = names.find(|name| count(name) != 1) else { return Ok(()) };
 
-    let span = ["expect", "explore", "ask"].iter().find_map(|field| root.field(field)?.value.find_text(name));
+    let span =
+        ["expect", "explore", "ask", "measures"].iter().find_map(|field| root.field(field)?.value.find_text(name));
     let span = span.unwrap_or_else(|| root.head());
     if count(name) > 1 {
         let mistake = Mistake::says(format!("expected one function called {name:?}, found {}", count(name)));
@@ -166,14 +179,12 @@ pub fn check_functions<'a>(
     Err(mistake.at(span).one_of(name, known.iter().copied()).note(FUNCTIONS))
 }
 
-fn parse(
-    text: &str,
+fn names_in_conditions(
     cluster: &Cluster,
     keys: Option<Vec<String>>,
     labels: Option<Vec<String>>,
-) -> Result<Condition, Box<Problem>> {
-    let measures = COUNTED.iter().map(|measure| measure.name()).collect();
-    Condition::parse(text, &condition::Names { cluster, keys, labels, measures })
+) -> condition::Names<'_> {
+    condition::Names { cluster, keys, labels, measures: COUNTED.iter().map(|measure| measure.name()).collect() }
 }
 
 /// Converts a problem in a condition to a mistake in the file. `quoted` is the position of the condition with its quotes.
@@ -202,8 +213,8 @@ pub fn conditions<'a>(plan: &Plan, claims: impl Iterator<Item = &'a Claim>) -> V
     // A schedule that a search has found must give a condition the meaning that it had in the search. The scenario of a shrunk run can
     // have lost the operations on a key.
     let keys = keys(&Plan { schedule: None, ..plan.clone() });
-    let condition =
-        |text| parse(text, &plan.cluster, keys.clone(), None).or_else(|_| parse(text, &plan.cluster, None, None));
+    let parse = |text, keys| Condition::parse(text, &names_in_conditions(&plan.cluster, keys, None));
+    let condition = |text| parse(text, keys.clone()).or_else(|_| parse(text, None));
     texts.into_iter().filter_map(|text| condition(text).ok()).map(Arc::new).collect()
 }
 

@@ -8,6 +8,7 @@ pub(super) mod claims;
 pub(super) mod contacts;
 pub(super) mod explore;
 pub(super) mod invariant;
+pub(super) mod measures;
 pub(super) mod moments;
 pub(super) mod names;
 mod network;
@@ -29,6 +30,7 @@ use claims::{Expectation, check_claim, check_label};
 use contacts::Contacts;
 use explore::Exploration;
 use names::{Does, Names, RuleName, checked_name};
+use pessimist_check::measures::OwnMeasure;
 use pessimist_check::{Answer, Claim, Question};
 use pessimist_condition::Condition;
 use pessimist_kernel::{Action, DiskPlan, Keys, Plan, Rule, RuleId, SyncHolds, Topology, UNNAMED};
@@ -48,6 +50,7 @@ pub struct Resolved {
     pub invariant: Vec<Condition>,
     pub kinds: KindNames,
     pub exploration: Exploration,
+    pub measures: Vec<OwnMeasure>,
     pub prices: Option<Prices>,
     pub contacts: Option<Contacts>,
     pub intro: Option<String>,
@@ -64,6 +67,7 @@ pub fn resolve(root: &Node) -> Checked<Resolved> {
     names.rules = rule_names(&file, root)?;
     let mut plan = Plan::new(names.cluster.clone());
     bounds(&file, &mut plan)?;
+    network::refuse_if_too_large(&names.cluster, root)?;
     names.topology = network::topology(&names, &file.network)?;
     (plan.link, plan.links) = network::links(&names, &file.network)?;
     plan.topology = names.topology.clone();
@@ -90,6 +94,7 @@ pub fn resolve(root: &Node) -> Checked<Resolved> {
     }
     (plan.rules, plan.keys) = Entries(root).rules(&names, &file)?;
     all_reached(&file, plan.until)?;
+    network::refuse_faults_if_too_large(&plan, &file)?;
     names.keys = names::keys(&plan);
     let questions = file.ask.iter().map(|ask| question(&names, ask, root)).collect::<Checked<_>>()?;
     let choices = file.ask.iter().zip(root.list("ask")).map(|(ask, entry)| match ask {
@@ -104,6 +109,7 @@ pub fn resolve(root: &Node) -> Checked<Resolved> {
         kinds.add_schedule(text);
     }
     let exploration = explore::resolve(&names, &plan, &file.explore, &expect, root)?;
+    let measures = file.measures.as_ref().map_or(Ok(Vec::new()), |it| measures::resolve(&names, root, it))?;
     let prices = file.prices.as_ref().map(|prices| prices::resolve(&plan, prices)).transpose()?;
     file.show.iter().flatten().try_for_each(|shown| show::check(&names, shown))?;
     let invariant = invariant::resolve(&plan.cluster, file.prove.as_deref().unwrap_or_default())?;
@@ -122,6 +128,7 @@ pub fn resolve(root: &Node) -> Checked<Resolved> {
         expect,
         kinds,
         exploration,
+        measures,
         prices,
         contacts,
         intro,

@@ -1,10 +1,13 @@
 //! Resolves the network: sites and cables, and the link between any two nodes.
 
 use super::names::{Names, checked_name, index_of};
+use crate::language::schema::File;
 use crate::language::schema::{At, CableText, LinkEntry, Network, Pairs};
 use crate::text::diagnostic::{Checked, Mistake, Span};
+use crate::text::syntax::Node;
+use pessimist_kernel::{Action, Plan};
 use pessimist_kernel::{Cable, Link, Site, Topology};
-use pessimist_node::{NodeId, SharedSort};
+use pessimist_node::{Cluster, NodeId, SharedSort};
 use std::collections::BTreeMap;
 
 /// Maximum number of sites, and of cables.
@@ -101,7 +104,7 @@ pub fn links(names: &Names, network: &Network) -> Checked<(Link, Unlike)> {
     network.change(&mut base);
     let mut unlike = BTreeMap::new();
     let all = names.cluster.ids().flat_map(|from| names.cluster.ids().map(move |to| (from, to)));
-    for (from, to) in all {
+    for (from, to) in all.take_while(|_| !names.topology.sites().is_empty()) {
         if let Some(delay) = names.topology.delay(from, to) {
             unlike.insert((from, to), Link { delay, ..base.clone() });
         }
@@ -116,6 +119,37 @@ pub fn links(names: &Names, network: &Network) -> Checked<(Link, Unlike)> {
         }
     }
     Ok((base, unlike))
+}
+
+/// Refuses settings of single links in a large cluster, which has too many pairs of nodes for them.
+pub fn refuse_if_too_large(cluster: &Cluster, root: &Node) -> Checked<()> {
+    let of_links = ["links", "sites"].into_iter().find_map(|name| root.field("network")?.value.field(name));
+    match of_links.filter(|_| cluster.is_large()) {
+        Some(field) => Err(too_large(cluster, &field.name).at(field.value.head())),
+        None => Ok(()),
+    }
+}
+
+/// Does the same for faults of links.
+pub fn refuse_faults_if_too_large(plan: &Plan, file: &File) -> Checked<()> {
+    fn changes_links(action: &Action) -> bool {
+        match action {
+            Action::OneOf(menu) => menu.iter().any(|(_, action)| changes_links(action)),
+            action => matches!(action, Action::Link(..)),
+        }
+    }
+
+    match file.faults.iter().zip(&plan.rules).find(|(_, rule)| plan.cluster.is_large() && changes_links(&rule.action))
+    {
+        Some((fault, _)) => Err(too_large(&plan.cluster, "faults of links").at(fault.r#do.span.clone())),
+        None => Ok(()),
+    }
+}
+
+fn too_large(cluster: &Cluster, what: &str) -> Box<Mistake> {
+    let (most, count) = (Cluster::MAX_RECORDED_NODES, cluster.len());
+    Mistake::says(format!("{what} need a cluster of at most {most} nodes, and this one has {count}"))
+        .note("a larger one can have crashes, pauses, and one delay and loss for all links")
 }
 
 /// Returns the directed pairs of nodes to which an entry of `links` applies.

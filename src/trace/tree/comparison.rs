@@ -26,29 +26,32 @@ pub struct Change {
 
 /// Returns the differences between two values of one type.
 pub fn changes<T: Serialize + ?Sized>(before: &T, after: &T, cluster: &Cluster) -> Vec<Change> {
-    compare("", LISTED, &|is_open| {
+    let read = |is_open: &dyn Fn(u64) -> bool| {
         [before, after].map(|value| Some(build(value, cluster, Reading::Opening(is_open), Selection::whole())))
-    })
+    };
+    compare("", LISTED, read(&|_| false).each_ref().map(Option::as_ref), &read)
 }
 
 /// Reads the old and the new version of a value, with the shared items that a function opens. `None` if a version does not exist.
 type Read<'a> = dyn Fn(&dyn Fn(u64) -> bool) -> [Option<Tree>; 2] + 'a;
 
 /// Returns the differences between two versions of the value at a path. Of one sequence or map, at most `most_listed` are listed.
-pub(super) fn compare(path: &str, most_listed: usize, read: &Read<'_>) -> Vec<Change> {
-    let mut opened = SortedSet::new();
-    let mut readings = 0;
-    loop {
-        readings += 1;
-        let [before, after] = read(&|address| readings > MOST_READINGS || opened.contains(&address));
-
+/// `closed` are the versions without any opened items.
+pub(super) fn compare(path: &str, most_listed: usize, closed: [Option<&Tree>; 2], read: &Read<'_>) -> Vec<Change> {
+    let compared = |[before, after]: [Option<&Tree>; 2]| {
         let mut comparison = Comparison { most_listed, ..Comparison::default() };
-        comparison.add(path, before.as_ref(), after.as_ref());
-        if comparison.to_open.is_empty() {
-            return comparison.changes;
-        }
+        comparison.add(path, before, after);
+        comparison
+    };
+
+    let (mut comparison, mut opened, mut readings) = (compared(closed), SortedSet::new(), 1);
+    while !comparison.to_open.is_empty() {
+        readings += 1;
         opened = opened.into_iter().chain(comparison.to_open).collect();
+        let versions = read(&|address| readings > MOST_READINGS || opened.contains(&address));
+        comparison = compared(versions.each_ref().map(Option::as_ref));
     }
+    comparison.changes
 }
 
 #[derive(Default)]

@@ -15,7 +15,7 @@ fn objects(line: &str) -> Vec<Value> {
     compare(&format!("{line} --format json")).lines().map(|line| serde_json::from_str(line).unwrap()).collect()
 }
 
-fn column(csv: &str, name: &str) -> Vec<String> {
+pub fn column(csv: &str, name: &str) -> Vec<String> {
     let rows: Vec<Vec<&str>> = csv.lines().map(|line| line.split(',').collect()).collect();
     assert!(rows.iter().all(|row| row.len() == rows[0].len()), "{csv}");
     let index = rows[0].iter().position(|head| *head == name).unwrap_or_else(|| panic!("no {name} in {csv}"));
@@ -56,7 +56,7 @@ fn the_table_comes_first_and_the_plots_fit_the_terminal() {
 fn runs_without_a_leader_count_and_runs_without_a_measure_are_counted() {
     let csv = compare("raft/happy-path --loss 0,100% --format csv");
     assert_eq!(column(&csv, "loss_percent"), ["0", "100"]);
-    assert_eq!(column(&csv, "runs_without_a_leader_percent"), ["0", "100"]);
+    assert_eq!(column(&csv, "longest_leaderless_ms_cut_off"), ["0", "6"]);
     assert_eq!(column(&csv, "longest_leaderless_ms")[1], "1000", "the whole run");
     assert_eq!(column(&csv, "write_p50_ms_runs"), ["6", "0"]);
     assert_eq!(column(&csv, "write_p50_ms")[1], "");

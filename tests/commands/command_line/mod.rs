@@ -31,6 +31,7 @@ mod large_class;
 mod logs;
 #[cfg(unix)]
 mod marks_folder;
+mod measures;
 mod moments;
 mod names;
 mod near_misses;

@@ -89,7 +89,7 @@ fn a_wrong_name_or_value_gets_the_right_ones() {
         ("--set faults.silenc.lasting=1s", &["nearest: silence"]),
         ("--loss 20", &["For 20 %, write"]),
         ("--drift 5", &["5% or 200ppm"]),
-        ("--nodes 0", &["from 1 to 256"]),
+        ("--nodes 0", &["from 1 to 10000"]),
         ("--nodes 7 --set heartbeat=1s", &["error: --set heartbeat=1s does not fit", "shorter than the election"]),
         ("--loss 0,5%", &["pessimist compare raft/leader-crash --loss 0,5%"]),
     ] {

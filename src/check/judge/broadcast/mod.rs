@@ -10,6 +10,7 @@
 //! Properties of *correct* nodes are judged at the end of a run, for the nodes that never crashed.
 
 mod reliability;
+mod spread;
 mod total_order;
 
 use crate::history::Moment;
@@ -17,6 +18,7 @@ use crate::property::Property;
 use crate::violation::{Context, Violation};
 use pessimist_node::{Cluster, Datum, EventId, NodeId, SortedMap, SortedSet};
 use pessimist_trace::called;
+use std::collections::BTreeMap;
 use total_order::Orders;
 
 /// The sender and the value of a message.
@@ -32,9 +34,9 @@ struct Message {
 #[derive(Clone, Debug, Default)]
 pub struct Broadcasts {
     /// The broadcasts of each content, in order.
-    sent: SortedMap<Content, Vec<Sent>>,
+    sent: BTreeMap<Content, Vec<Sent>>,
     members: Vec<Member>,
-    first_deliveries: SortedMap<Message, (NodeId, EventId)>,
+    first_deliveries: BTreeMap<Message, (NodeId, EventId)>,
     orders: Orders,
     /// The number of deliveries that may be of either of two equal messages, so that their order is not compared.
     ambiguous: u64,
@@ -55,7 +57,7 @@ struct Sent {
 #[derive(Clone, Debug, Default)]
 struct Member {
     /// The deliveries that it has not forgotten.
-    delivered: SortedMap<Message, EventId>,
+    delivered: BTreeMap<Message, Moment>,
     /// For each content, the number of deliveries before its restart that it may still make again.
     repeatable: SortedMap<Content, usize>,
     /// The predecessors of its next broadcast; `since` has the messages delivered after them.
@@ -134,17 +136,17 @@ impl Broadcasts {
     pub fn recovered(&mut self, node: NodeId, count: u64) {
         let member = &mut self.members[node.index()];
 
-        let by_event: SortedMap<EventId, Message> =
-            member.delivered.iter().map(|(message, event)| (*event, message.clone())).collect();
-        let kept: Vec<(EventId, Message)> = by_event.into_iter().take(count as usize).collect();
+        let by_event: SortedMap<Moment, Message> =
+            member.delivered.iter().map(|(message, at)| (*at, message.clone())).collect();
+        let kept: Vec<(Moment, Message)> = by_event.into_iter().take(count as usize).collect();
 
-        member.delivered = kept.iter().map(|(event, message)| (message.clone(), *event)).collect();
+        member.delivered = kept.iter().map(|(at, message)| (message.clone(), *at)).collect();
         member.repeatable.clear();
         member.since = kept.iter().map(|(_, message)| message.clone()).collect();
         member.last_sent = member.since.iter().filter(|message| message.sender() == node).cloned().collect();
         member.own = member.last_sent.iter().cloned().collect();
 
-        self.orders.forget_after(node, kept.last().map(|(event, _)| *event));
+        self.orders.forget_after(node, kept.last().map(|(at, _)| at.event));
     }
 
     pub fn wipe(&mut self, node: NodeId) {
@@ -188,7 +190,7 @@ impl Broadcasts {
 
         // A protocol that is judged only by its order need not declare its broadcasts.
         if message.occurrence < broadcasts.max(1) {
-            self.members[node.index()].delivered.insert(message.clone(), at.event);
+            self.members[node.index()].delivered.insert(message.clone(), at);
             self.first_deliveries.entry(message).or_insert((node, at.event));
         }
 
@@ -213,7 +215,7 @@ impl Broadcasts {
     fn report_integrity(&self, context: &mut Context, extra: &Message) {
         let Context { at, node, cluster, .. } = *context;
         let previous = extra.occurrence.checked_sub(1).map(|occurrence| Message::new(&extra.content, occurrence));
-        let earlier = previous.and_then(|message| self.delivery(node, &message));
+        let earlier = previous.and_then(|message| self.delivery(node, &message)).map(|at| at.event);
 
         context.violations.report(Property::Integrity, || {
             let (me, description) = (called(cluster, node), Message::new(&extra.content, 0).describe(cluster));
@@ -283,8 +285,31 @@ impl Broadcasts {
         self.broadcasts_of(&message.content).get(message.occurrence)
     }
 
-    /// Returns the event in which a node delivered a message, unless it has forgotten that.
-    fn delivery(&self, node: NodeId, message: &Message) -> Option<EventId> {
+    /// Iterates over all broadcasts, each with its moment.
+    fn messages(&self) -> impl Iterator<Item = (Message, Moment)> {
+        self.sent.iter().flat_map(|(content, all)| {
+            all.iter().enumerate().map(|(occurrence, sent)| (Message::new(content, occurrence), sent.at))
+        })
+    }
+
+    /// Returns the groups in which some node has delivered a message, each by its first member.
+    fn audiences(&self, cluster: &Cluster) -> SortedSet<NodeId> {
+        let listeners = cluster.ids().filter(|id| !self.members[id.index()].delivered.is_empty());
+        listeners.map(|id| cluster.group_of(id).members[0]).collect()
+    }
+
+    /// Returns the nodes that should deliver a message, and have never crashed. If nobody has delivered any, these are the sender's peers.
+    fn correct_audience(&self, cluster: &Cluster, audiences: &SortedSet<NodeId>, message: &Message) -> Vec<NodeId> {
+        let group = |id: NodeId| cluster.group_of(id).members[0];
+        let is_audience = |id: &NodeId| match audiences.is_empty() {
+            true => group(*id) == group(message.sender()),
+            false => audiences.contains(&group(*id)),
+        };
+        cluster.ids().filter(is_audience).filter(|id| !self.members[id.index()].has_crashed).collect()
+    }
+
+    /// Returns the moment at which a node delivered a message, unless it has forgotten that.
+    fn delivery(&self, node: NodeId, message: &Message) -> Option<Moment> {
         self.members[node.index()].delivered.get(message).copied()
     }
 }

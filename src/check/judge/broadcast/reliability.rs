@@ -4,7 +4,7 @@ use super::{Broadcasts, Message};
 use crate::history::Moment;
 use crate::property::Property;
 use crate::violation::Violation;
-use pessimist_node::{Cluster, EventId, NodeId, SortedSet};
+use pessimist_node::{Cluster, EventId, NodeId};
 use pessimist_trace::called;
 
 /// A message that all correct nodes must deliver, and the reason.
@@ -32,22 +32,10 @@ impl Broadcasts {
 
     /// Iterates over the messages that all correct nodes must deliver according to one of the three properties.
     pub fn due<'a>(&'a self, cluster: &'a Cluster, property: Property) -> impl Iterator<Item = Due> + 'a {
-        // The first member identifies a group.
-        let group = |id: NodeId| cluster.group_of(id).members[0];
-        let has_delivered = |id: &NodeId| !self.members[id.index()].delivered.is_empty();
-        let audience: SortedSet<NodeId> = cluster.ids().filter(has_delivered).map(group).collect();
-
-        let messages = self.sent.iter().flat_map(|(content, all)| {
-            all.iter().enumerate().map(|(occurrence, sent)| (Message::new(content, occurrence), sent.at))
-        });
-
-        messages.filter_map(move |(message, sent)| {
-            let is_audience = |id: &NodeId| match audience.is_empty() {
-                true => group(*id) == group(message.sender()),
-                false => audience.contains(&group(*id)),
-            };
+        let audiences = self.audiences(cluster);
+        self.messages().filter_map(move |(message, sent)| {
             let is_correct = |id: NodeId| !self.members[id.index()].has_crashed;
-            let correct: Vec<NodeId> = cluster.ids().filter(is_audience).filter(|id| is_correct(*id)).collect();
+            let correct = self.correct_audience(cluster, &audiences, &message);
 
             let (event, why) = match property {
                 Property::BroadcastValidity => {
@@ -58,7 +46,7 @@ impl Broadcasts {
                     (*event, format!("{}{then} delivered it", called(cluster, *node)))
                 }),
                 _ => correct.iter().find_map(|id| {
-                    Some((self.delivery(*id, &message)?, format!("{} delivered it", called(cluster, *id))))
+                    Some((self.delivery(*id, &message)?.event, format!("{} delivered it", called(cluster, *id))))
                 }),
             }?;
 

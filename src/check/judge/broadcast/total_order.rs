@@ -2,34 +2,48 @@
 //!
 //! A node that never restarts has one sequence of deliveries. A restart begins another, because the node may deliver messages again, and the
 //! old sequence goes on as far as the node remembers it. All sequences of different nodes must agree, also those that have ended.
+//!
+//! Messages are numbered in the order of their first deliveries. Two sequences whose numbers both rise agree, so a correct run usually needs
+//! no comparison at all. The judge stops at the first violation.
 
 use super::Message;
 use crate::property::Property;
 use crate::violation::{Context, Violation};
-use pessimist_node::{EventId, NodeId, SortedMap};
+use pessimist_node::{EventId, NodeId};
 use pessimist_trace::called;
+use std::collections::BTreeMap;
+
+/// The position of a message in [`Orders::messages`].
+type Number = usize;
 
 #[derive(Clone, Debug, Default)]
 pub struct Orders {
     sequences: Vec<Sequence>,
     /// The indexes of the sequences that each node's deliveries extend. The first has all that it remembers.
-    open: SortedMap<NodeId, Vec<usize>>,
-    /// For a first and a second sequence: of all messages that both have, the last in the second, with its event there.
-    common: SortedMap<(usize, usize), (EventId, Message)>,
+    open: BTreeMap<NodeId, Vec<usize>>,
+    /// Each message, with the indexes of the sequences that have it.
+    messages: Vec<(Message, Vec<usize>)>,
+    numbers: BTreeMap<Message, Number>,
+    /// The indexes of the sequences whose numbers do not always rise.
+    unsorted: Vec<usize>,
+    is_broken: bool,
 }
 
 #[derive(Clone, Debug)]
 struct Sequence {
     node: NodeId,
-    /// The event in which each message was first delivered.
-    events: SortedMap<Message, EventId>,
+    /// The first delivery of each message, in order.
+    deliveries: Vec<(Number, EventId)>,
+    /// The position of each message in `deliveries`.
+    positions: BTreeMap<Number, usize>,
+    is_sorted: bool,
 }
 
 /// Another node has delivered the new message before one that this node has delivered already.
 struct Conflict {
     other: NodeId,
     event: EventId,
-    earlier: Message,
+    earlier: Number,
 }
 
 impl Orders {
@@ -43,35 +57,42 @@ impl Orders {
     /// Lets a node go on after its delivery in this event, or from the beginning.
     pub fn forget_after(&mut self, node: NodeId, last: Option<EventId>) {
         let Some(open) = self.open.get(&node) else { return };
-        let old = self.sequences[open[0]].events.iter().map(|(message, event)| (*event, message.clone()));
-        let kept: SortedMap<EventId, Message> = old.filter(|(event, _)| Some(*event) <= last).collect();
+        let mut kept = self.sequences[open[0]].deliveries.clone();
+        kept.retain(|(_, event)| Some(*event) <= last);
 
         let sequence = self.begin(node);
         self.open.insert(node, vec![sequence]);
-
-        for (event, message) in kept {
-            self.append(sequence, &message, event);
-        }
+        kept.into_iter().for_each(|(number, event)| self.append(sequence, number, event));
     }
 
     pub fn delivered(&mut self, context: &mut Context, message: &Message) {
         let Context { at, node, cluster, .. } = *context;
+        if self.is_broken {
+            return;
+        }
         if !self.open.contains_key(&node) {
             let first = self.begin(node);
             self.open.insert(node, vec![first]);
         }
 
-        if self.sequences.iter().any(|other| other.node != node && other.events.contains_key(message)) {
+        let number = self.number(message);
+        if self.messages[number].1.iter().any(|other| self.sequences[*other].node != node) {
             context.evidence.judged(Property::TotalOrder);
         }
 
-        let open = self.open[&node].clone();
-        let conflicts = open.into_iter().map(|sequence| self.append(sequence, message, at.event));
-        let Some(Conflict { other, event, earlier }) = conflicts.fold(None, Option::or) else { return };
+        let mut conflict = None;
+        for sequence in self.open[&node].clone() {
+            if !self.sequences[sequence].positions.contains_key(&number) {
+                self.append(sequence, number, at.event);
+                conflict = conflict.or_else(|| self.conflict(sequence, number));
+            }
+        }
+        let Some(Conflict { other, event, earlier }) = conflict else { return };
 
+        self.is_broken = true;
         context.violations.report(Property::TotalOrder, || {
             let (me, them) = (called(cluster, node), called(cluster, other));
-            let (one, two) = (earlier.describe(cluster), message.describe(cluster));
+            let (one, two) = (self.messages[earlier].0.describe(cluster), message.describe(cluster));
 
             Violation::new(Property::TotalOrder, at, node, format!("{me} and {them} deliver in different orders"))
                 .saw(format!("{me} delivers {one}, then {two}"))
@@ -81,33 +102,40 @@ impl Orders {
     }
 
     fn begin(&mut self, node: NodeId) -> usize {
-        self.sequences.push(Sequence { node, events: SortedMap::new() });
+        self.sequences.push(Sequence { node, deliveries: Vec::new(), positions: BTreeMap::new(), is_sorted: true });
         self.sequences.len() - 1
     }
 
-    /// Adds a message to a sequence, and compares it with the others that have it: every message that both have must precede it there too.
-    fn append(&mut self, here: usize, message: &Message, event: EventId) -> Option<Conflict> {
-        if self.sequences[here].events.contains_key(message) {
-            return None;
-        }
-        self.sequences[here].events.insert(message.clone(), event);
+    fn number(&mut self, message: &Message) -> Number {
+        *self.numbers.entry(message.clone()).or_insert_with(|| {
+            self.messages.push((message.clone(), Vec::new()));
+            self.messages.len() - 1
+        })
+    }
 
-        let node = self.sequences[here].node;
-        let mut conflict: Option<Conflict> = None;
-
-        for (there, other) in self.sequences.iter().enumerate().filter(|(_, other)| other.node != node) {
-            let Some(&theirs) = other.events.get(message) else { continue };
-
-            match self.common.get(&(here, there)) {
-                Some((last, earlier)) if *last > theirs => {
-                    let found = Conflict { other: other.node, event: theirs, earlier: earlier.clone() };
-                    conflict = conflict.filter(|first| first.other <= found.other).or(Some(found));
-                }
-                _ => _ = self.common.insert((here, there), (theirs, message.clone())),
-            }
-            self.common.insert((there, here), (event, message.clone()));
+    fn append(&mut self, index: usize, number: Number, event: EventId) {
+        let sequence = &mut self.sequences[index];
+        if sequence.is_sorted && sequence.deliveries.last().is_some_and(|(last, _)| *last > number) {
+            sequence.is_sorted = false;
+            self.unsorted.push(index);
         }
 
-        conflict
+        sequence.positions.insert(number, sequence.deliveries.len());
+        sequence.deliveries.push((number, event));
+        self.messages[number].1.push(index);
+    }
+
+    /// Compares a sequence that ends with a message with the others that have it: no message that both have may follow it there.
+    fn conflict(&self, index: usize, number: Number) -> Option<Conflict> {
+        let own = &self.sequences[index];
+        let suspects = if own.is_sorted { &self.unsorted } else { &self.messages[number].1 };
+
+        let with = |other: &Sequence| {
+            let ((_, event), later) = other.deliveries[*other.positions.get(&number)?..].split_first()?;
+            let (earlier, _) = later.iter().rfind(|(later, _)| own.positions.contains_key(later))?;
+            Some(Conflict { other: other.node, event: *event, earlier: *earlier })
+        };
+        let others = suspects.iter().map(|other| &self.sequences[*other]).filter(|other| other.node != own.node);
+        others.filter_map(with).min_by_key(|conflict| conflict.other)
     }
 }

@@ -192,7 +192,7 @@ fn print_changed(invocation: &Invocation, changed: Changed, run: &Run) -> Result
     let story = with.prepared.story(
         &with.opened,
         run.verbose,
-        &with.prepared.questions(&with.opened),
+        &with.prepared.questions(&with.opened, false),
         run.medium(invocation),
     );
     lines.extend([story.head, story.body, story.foot, vec![String::new()]].concat());

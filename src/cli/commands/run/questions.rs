@@ -16,7 +16,7 @@ pub fn print_and_ask(
     verbose: bool,
     medium: Medium,
 ) -> Result<(), CliError> {
-    let mut questions = prepared.questions(opened);
+    let mut questions = prepared.questions(opened, true);
     let tell = |questions: &[Posed]| {
         let story = prepared.story(opened, verbose, questions, medium);
         (story.questions.clone(), story.lines())

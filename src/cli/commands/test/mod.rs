@@ -1,4 +1,4 @@
-//! `test`: runs the tests of a protocol in Python, JavaScript, Go or Java.
+//! `test`: runs the tests of a protocol in Python, JavaScript, Go or Java, or those of an exercise sheet.
 
 mod go;
 mod raft;
@@ -13,12 +13,12 @@ use clap::Args;
 use pessimist_check::Ruling;
 use pessimist_course::{
     AssignmentFolder, Command, Hints, PROGRAM_CONDITIONS, PublicTest, SETTINGS, Settings, Tested, Tester,
-    assignment_tests, copied_scenarios, has_hidden_tests, is_program, misnamed_files, own_tests, serve,
+    assignment_tests, copied_scenarios, has_hidden_tests, is_program, misnamed_files, own_tests, serve, sheet_tests,
 };
 use pessimist_explore::{Conclusion, Scorecard};
 use pessimist_maelstrom::{has_go_tests, raft_in};
 use pessimist_trace::{COLUMNS, count_of, cut, hung, listed, width};
-use rounds::{Results, failure_text, take_all};
+use rounds::{Results, failure_text, take_all, take_sheet};
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -37,7 +37,7 @@ const NAMED: usize = 4;
                         cannot be run fails, with the reason."
 )]
 pub struct Test {
-    /// The folder that  pessimist new  has created, that of your own assignment, or a package in Go, such as a lab of MIT's 6.5840
+    /// The folder that  pessimist new  has created, that of your own assignment, one with only scenarios, or a package in Go, such as a lab of MIT's 6.5840
     #[arg(value_name = "DIR", default_value = ".")]
     folder: PathBuf,
     /// Run only the tests whose name or scenario contains this
@@ -92,6 +92,13 @@ pub fn test(invocation: &Invocation, test: &Test) -> Result<Exit, CliError> {
     misnamed_files(folder)
         .iter()
         .try_for_each(|note| print(&hung("NOTE  ", &pessimist_trace::shown(note)).join("\n")))?;
+    if let Some(all) = exercise_sheet(folder, named) {
+        let tests = chosen(all, test.only.as_deref())?;
+        let tester = Tester { command: command_without_program(folder), ..tester(test, None, Hints::default()) };
+        let results = take_sheet(&tester, &tests, &invocation.registry)?;
+        print_end(test, None, &results)?;
+        return Ok(exit_after(&scorecard(&results)));
+    }
     check_folder(folder, named)?;
     let settings = Settings::read(folder).map_err(CliError::wrong)?;
     let all = all_tests(folder, &settings)?;
@@ -133,6 +140,12 @@ pub fn test(invocation: &Invocation, test: &Test) -> Result<Exit, CliError> {
     ))?;
     card.add("the files", Ruling::Broken);
     Ok(exit_after(&card))
+}
+
+/// Returns the tests of a folder that has scenarios and no program.
+fn exercise_sheet(folder: &Path, named: Option<&str>) -> Option<Vec<PublicTest>> {
+    let has_code = named.is_some() || is_program(folder) || folder.join("Cargo.toml").is_file();
+    if has_code { None } else { sheet_tests(folder).ok().filter(|tests| !tests.is_empty()) }
 }
 
 /// Returns whether a folder has a Raft for 6.5840 or tests in Go, and is not written for our library.
@@ -281,7 +294,7 @@ fn check_folder(folder: &Path, named: Option<&str>) -> Result<(), CliError> {
         Err(CliError::usage(format!("{shown} is a Rust crate; in that folder, run  cargo test")))
     } else {
         Err(CliError::wrong(format!(
-            "the folder {shown} contains no program: expected main.py, main.mjs, main.go or Main.java\n\
+            "the folder {shown} contains no program and no scenario: expected main.py, main.mjs, main.go, Main.java or NAME.ron\n\
              name your folder, or create one:  pessimist new lab --assignment gossip --language python"
         )))
     }
@@ -327,11 +340,17 @@ fn no_test_has<'a>(only: &str, names: impl Iterator<Item = &'a str>) -> CliError
 pub(super) fn command(folder: &Path, named: Option<&str>) -> Command {
     let word = |text: &str| quoted(text, "/._-:@%+=,");
     let program = word(named.unwrap_or(&folder.to_string_lossy()));
-    let folder = if folder == Path::new(".") { PathBuf::new() } else { folder.to_owned() };
+    let (plain, folder) = (command_without_program(folder), folder.strip_prefix(".").unwrap_or(folder).to_owned());
     Arc::new(move |verb, file, options| {
-        let command = CommandPrinter::default().command(&[verb, &folder.join(file).to_string_lossy()]);
         // The file with a student's conditions is in the same folder.
         let conditions = word(&folder.join(PROGRAM_CONDITIONS).to_string_lossy());
-        format!("{command}{} --program {program}", options.replace(PROGRAM_CONDITIONS, &conditions))
+        format!("{} --program {program}", plain(verb, file, &options.replace(PROGRAM_CONDITIONS, &conditions)))
+    })
+}
+
+fn command_without_program(folder: &Path) -> Command {
+    let folder = folder.strip_prefix(".").unwrap_or(folder).to_owned();
+    Arc::new(move |verb, file, options| {
+        CommandPrinter::default().command(&[verb, &folder.join(file).to_string_lossy()]) + options
     })
 }

@@ -8,6 +8,7 @@ use crate::progress::Progress;
 use pessimist_course::assignments::How;
 use pessimist_course::{Finding, PublicTest, Tested, Tester};
 use pessimist_program::Program;
+use pessimist_scenario::Registry;
 
 pub struct Results<'a> {
     pub finished: Vec<(&'a PublicTest, Tested)>,
@@ -23,7 +24,7 @@ pub fn take_all<'a>(
     mut program: Program,
 ) -> Result<Results<'a>, CliError> {
     let bar = Progress::counting(tests.len() as u64, "tests");
-    let mut table = Table { tests, results: vec![None; tests.len()], printed: 0, has_mistake: false };
+    let mut table = Table::new(tests);
     for (index, test) in tests.iter().enumerate() {
         // After a mistake the program starts anew, because one that has hung too often is not asked again.
         if let [.., Some(Tested::Failed(_))] = table.results[..index] {
@@ -44,11 +45,21 @@ pub fn take_all<'a>(
         }
     }
     bar.clear();
+    Ok(table.into_results())
+}
 
-    let unfinished =
-        tests.iter().zip(&table.results).filter(|(_, tested)| tested.is_none()).map(|(test, _)| test).collect();
-    let finished = tests.iter().zip(table.results).filter_map(|(test, tested)| Some((test, tested?))).collect();
-    Ok(Results { finished, unfinished })
+/// Runs the tests of an exercise sheet, which are all short.
+pub fn take_sheet<'a>(
+    tester: &Tester,
+    tests: &'a [PublicTest],
+    registry: &Registry,
+) -> Result<Results<'a>, CliError> {
+    let bar = Progress::counting(tests.len() as u64, "tests");
+    let mut table = Table::new(tests);
+    for (index, test) in tests.iter().enumerate() {
+        table.add(index, bar.ticking(|| tester.take_built_in(registry, test)))?;
+    }
+    Ok(table.into_results())
 }
 
 /// The results so far. They are printed in the order of the tests.
@@ -60,7 +71,19 @@ struct Table<'a> {
     has_mistake: bool,
 }
 
-impl Table<'_> {
+impl<'a> Table<'a> {
+    fn new(tests: &'a [PublicTest]) -> Self {
+        Table { tests, results: vec![None; tests.len()], printed: 0, has_mistake: false }
+    }
+
+    fn into_results(self) -> Results<'a> {
+        let Table { tests, results, .. } = self;
+        let unfinished =
+            tests.iter().zip(&results).filter(|(_, tested)| tested.is_none()).map(|(test, _)| test).collect();
+        let finished = tests.iter().zip(results).filter_map(|(test, tested)| Some((test, tested?))).collect();
+        Results { finished, unfinished }
+    }
+
     /// Records a result. A mistake is printed at once; another result waits for those of the earlier tests.
     fn add(&mut self, index: usize, tested: Tested) -> Result<(), CliError> {
         let is_mistake = matches!(tested, Tested::Failed(_));

@@ -1,5 +1,6 @@
 //! The horizontal axis: the values of the setting, to scale if all are numbers or all are durations.
 
+use crate::chart::needs_logarithm;
 use pessimist_node::SimSpan;
 use pessimist_scenario::{fraction_with_unit, in_millionths};
 
@@ -25,6 +26,12 @@ impl Axis {
         self.numbers.is_some()
     }
 
+    /// Returns whether equal distances stand for equal ratios, as from 10 to 100 and from 100 to 1000.
+    pub fn is_logarithmic(&self) -> bool {
+        let numbers = || self.numbers.iter().flatten().copied();
+        numbers().count() > 2 && needs_logarithm(numbers().fold(f64::MAX, f64::min), numbers().fold(0.0, f64::max))
+    }
+
     /// Returns the unit and the values in it, if they have one.
     pub fn in_unit(&self) -> Option<(&'static str, Vec<f64>)> {
         self.unit.zip(self.numbers.clone())
@@ -35,6 +42,9 @@ impl Axis {
         let in_order = || (0..self.values.len()).map(|index| index as f64).collect();
         let mut places: Vec<(usize, f64)> =
             self.numbers.clone().unwrap_or_else(in_order).into_iter().enumerate().collect();
+        if self.is_logarithmic() {
+            places.iter_mut().for_each(|(_, number)| *number = number.log2());
+        }
         places.sort_by(|one, other| one.1.total_cmp(&other.1));
 
         let (low, high) = (places[0].1, places[places.len() - 1].1);
@@ -70,6 +80,7 @@ mod tests {
         assert_eq!(places("0,0.25,100%"), [(0, 0.0), (1, 0.25), (2, 1.0)]);
         assert_eq!(places("1s,0,250ms"), [(1, 0.0), (2, 0.25), (0, 1.0)]);
         assert_eq!(places("9ms..20ms,1ms..2ms,5ms"), [(0, 0.0), (1, 0.5), (2, 1.0)]);
+        assert_eq!(places("4,32,256"), [(0, 0.0), (1, 0.5), (2, 1.0)]);
         assert_eq!(places("3,3"), [(0, 0.5), (1, 0.5)]);
     }
 }

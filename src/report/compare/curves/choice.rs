@@ -1,11 +1,12 @@
 //! Chooses the few measures that a reader sees first.
 //!
-//! Broken properties and expectations come first. Then come the measures that clearly change, at most one for each topic, and then those that may change
+//! Broken properties and expectations come first, and then a scenario's own measures. Then come those that clearly change, at most one for each topic, and then those that may change
 //! or stay the same. A measure *clearly changes* if two of its confidence intervals do not overlap.
 
 use super::{Curves, MeasureIndex, Plotted};
 use crate::compare::results::mark;
 use pessimist_check::measures::Summary;
+use pessimist_explain::distinct;
 
 /// Maximum number of main measures: as many as fit beside each other in a table, and on one screen as plots.
 const MAIN: usize = 4;
@@ -14,10 +15,12 @@ const MAIN: usize = 4;
 const BROKEN: usize = 2;
 
 /// The topics, from harm to cost, each with the measures that can stand for it.
-const TOPICS: [&[&str]; 9] = [
+const TOPICS: [&[&str]; 11] = [
     &["runs_that_lost_percent", "honest_edits_lost"],
     &["stale_reads_percent"],
     &["in_doubt_ms"],
+    &["nodes_reached"],
+    &["all_heard_ms"],
     &["available_percent"],
     &["longest_leaderless_ms"],
     &["write_p50_ms", "read_p50_ms"],
@@ -50,7 +53,8 @@ impl Curves {
         topics.retain(|measure| self.highest(*measure) > 0.0 || self.figure(*measure).name == "available_percent");
         topics.sort_by_key(|measure| self.change(*measure));
 
-        broken.into_iter().chain(topics).take(MAIN).collect()
+        let own = self.candidates.own.iter().filter_map(|figure| named(figure.name));
+        distinct(broken.into_iter().chain(own).chain(topics)).into_iter().take(MAIN).collect()
     }
 
     /// Returns the measures that get a plot.
@@ -73,12 +77,12 @@ impl Curves {
     }
 
     fn highest(&self, measure: MeasureIndex) -> f64 {
-        self.summaries(measure).iter().filter_map(|summary| Some(summary.interval?.mean)).fold(0.0, f64::max)
+        self.summaries(measure).iter().filter_map(|summary| Some(summary.interval?.value)).fold(0.0, f64::max)
     }
 
     fn change(&self, measure: MeasureIndex) -> Change {
         let summaries = self.summaries(measure);
-        let mean = |summary: &Summary| summary.interval.map(|interval| interval.mean);
+        let mean = |summary: &Summary| summary.interval.map(|interval| interval.value);
         if summaries.iter().any(|one| summaries.iter().any(|other| !mark(one, other).is_empty())) {
             Change::Clear
         } else if summaries.iter().any(|summary| mean(summary) != mean(summaries[0])) {

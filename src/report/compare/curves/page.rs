@@ -3,8 +3,8 @@
 use super::{Curves, Plotted, cell};
 use crate::compare::card::html::STYLE;
 use crate::compare::results::{Candidate, letter};
+use crate::compare::table::bounds_text;
 use crate::page::page_head;
-use pessimist_check::measures::{Summary, short};
 use pessimist_trace::escape_xml;
 use std::fmt::Write;
 
@@ -34,14 +34,15 @@ impl Curves {
         element(
             &mut html,
             "p",
-            "Each cell has the mean of the runs, and its 95 % confidence interval in square brackets.",
+            "Each cell has the mean of the runs or a percentile of all operations, and its 95 % confidence interval in square brackets.",
         );
         let known = self.known_measures();
         for (index, curve) in self.curves().enumerate() {
             element(&mut html, "h3", &name(index, curve));
             let mut rows = vec![[vec![self.setting.clone()], self.point_labels(curve)].concat()];
             for measure in &known {
-                let cells = curve.iter().map(|point| with_interval(&point.summaries[*measure]));
+                let cells =
+                    curve.iter().map(|point| &point.summaries[*measure]).map(|it| cell(it) + &bounds_text(it));
                 rows.push([self.figure(*measure).words.to_owned()].into_iter().chain(cells).collect());
             }
             table(&mut html, "wide all", &rows);
@@ -53,14 +54,6 @@ impl Curves {
 
 fn name(index: usize, curve: &[Candidate]) -> String {
     format!("{}. {}", letter(index), curve[0].scenario_name())
-}
-
-fn with_interval(summary: &Summary) -> String {
-    let bounds = summary.interval.and_then(|interval| interval.bounds);
-    match bounds.map(|bounds| (short(bounds.low), short(bounds.high))) {
-        Some((low, high)) if low != high => format!("{} [{low}, {high}]", cell(summary)),
-        _ => cell(summary),
-    }
 }
 
 fn element(html: &mut String, tag: &str, text: &str) {

@@ -2,13 +2,12 @@
 
 use super::{CUT_MARK, Curves, MeasureIndex, Plotted, cell, is_cut_off, partial_count};
 use crate::chart::{Scale, text};
-use crate::compare::charts::{STYLE, colour, fitting_scale};
+use crate::compare::charts::{LINE, LINE_LENGTH, MARGIN, colour, fitting_scale, legend_dot, paragraph, svg_file};
 use crate::compare::results::{Candidate, letter};
 use pessimist_check::measures::short;
-use pessimist_trace::{cut, escape_xml, width, wrap};
+use pessimist_trace::{cut, escape_xml, width};
 use std::fmt::Write;
 
-const MARGIN: f64 = 16.0;
 const PANELS_A_ROW: usize = 2;
 /// Size of a panel with its labels.
 const PANEL_WIDTH: f64 = 440.0;
@@ -20,17 +19,8 @@ const TOP: f64 = 32.0;
 const BOTTOM: f64 = 212.0;
 /// Distance of the first and the last value from the edges.
 const INSET: f64 = 20.0;
-/// Height of a line of text, and the number of characters in it.
-const LINE: f64 = 18.0;
-const LINE_LENGTH: usize = 115;
 /// Width of a character below the axis.
 const CHARACTER: f64 = 6.2;
-
-const OWN_STYLE: &str = "\
-.pessimist-chart .level{font-size:10px;fill:#555;text-anchor:end}
-.pessimist-chart .setting{text-anchor:middle}
-.pessimist-chart .curve{stroke-width:1.6;fill:none}
-.pessimist-chart .bar{stroke-width:1.4;fill:none}";
 
 impl Curves {
     /// Returns the picture as a complete SVG file.
@@ -41,13 +31,7 @@ impl Curves {
 
         let mut y = 54.0;
         for (index, curve) in self.curves().enumerate() {
-            let _ = writeln!(
-                body,
-                "<circle cx=\"{:.1}\" cy=\"{:.1}\" r=\"4.5\" fill=\"{}\"/>",
-                MARGIN + 5.0,
-                y - 4.0,
-                colour(index)
-            );
+            legend_dot(&mut body, y, index);
             let name = format!("{}  {}", letter(index), curve[0].scenario_name());
             text(&mut body, "world", MARGIN + 18.0, y, &cut(&name, LINE_LENGTH, ".."));
             y += LINE;
@@ -66,12 +50,7 @@ impl Curves {
         y = paragraph(&mut body, y + LINE / 2.0, &self.key(&measures, "A hollow dot"));
         y = paragraph(&mut body, y, &self.caveats(&measures).join(" "));
 
-        let width = 2.0 * MARGIN + PANELS_A_ROW as f64 * PANEL_WIDTH;
-        format!(
-            "<svg xmlns=\"http://www.w3.org/2000/svg\" class=\"pessimist-chart\" width=\"{width:.0}\" height=\"{y:.0}\" \
-             viewBox=\"0 0 {width:.0} {y:.0}\">\n\
-             <style>{STYLE}{OWN_STYLE}</style>\n<rect width=\"100%\" height=\"100%\" fill=\"#fff\"/>\n{body}</svg>\n"
-        )
+        svg_file(2.0 * MARGIN + PANELS_A_ROW as f64 * PANEL_WIDTH, y, &body)
     }
 
     pub(super) fn heading(&self) -> String {
@@ -118,7 +97,7 @@ impl Curves {
                 is_linked = false;
                 continue;
             };
-            let (x, y) = (x_of(place), y_of(scale, interval.mean));
+            let (x, y) = (x_of(place), y_of(scale, interval.value));
             let _ = write!(line, "{}{x:.1} {y:.1}", if is_linked { 'L' } else { 'M' });
             // Nothing lies between two categories.
             is_linked = self.axis.is_to_scale();
@@ -137,6 +116,7 @@ impl Curves {
             );
 
             let mut remark = partial_count(summary).map(|count| format!("({count})")).unwrap_or_default();
+            remark.extend(interval.is_lower_bound.then_some('+'));
             remark.extend(is_cut_off(&curve[index]).then_some(CUT_MARK));
             if !remark.is_empty() {
                 let _ = writeln!(
@@ -155,7 +135,7 @@ impl Curves {
         let places = self.axis.places();
         let last_height = |(index, curve): (usize, &[Candidate])| {
             let last = places.iter().rev().find_map(|(value, _)| curve[*value].summaries[measure].interval)?;
-            Some((index, y_of(scale, last.mean)))
+            Some((index, y_of(scale, last.value)))
         };
         let mut heights: Vec<(usize, f64)> = self.curves().enumerate().filter_map(last_height).collect();
         heights.sort_by(|one, other| one.1.total_cmp(&other.1));
@@ -175,13 +155,4 @@ fn x_of(place: f64) -> f64 {
 
 fn y_of(scale: &Scale, value: f64) -> f64 {
     BOTTOM - (BOTTOM - TOP) * scale.position(value)
-}
-
-/// Writes a text in lines from `y` on, and returns the height of the next line.
-fn paragraph(page: &mut String, mut y: f64, words: &str) -> f64 {
-    for line in wrap(words, LINE_LENGTH, LINE_LENGTH) {
-        text(page, "note", MARGIN, y, &line);
-        y += LINE;
-    }
-    y
 }

@@ -1,6 +1,7 @@
 //! Curves in the terminal: a narrow table for each scenario, and small plots in pairs.
 
 use super::{CUT_MARK, Curves, MeasureIndex, Plotted, cell, is_cut_off, partial_count};
+use crate::chart::columns_of_table;
 use crate::compare::charts::fitting_scale;
 use crate::compare::results::Candidate;
 use pessimist_check::measures::short;
@@ -62,21 +63,12 @@ impl Curves {
     /// Returns a row for each value, below headings of several lines.
     fn table(&self, curve: &[Candidate], measures: &[MeasureIndex]) -> Vec<String> {
         let mut columns = vec![(vec![self.setting.clone()], self.point_labels(curve))];
+        columns.extend(self.companions.iter().map(|(name, values)| (vec![name.clone()], values.clone())));
         for measure in measures {
             let cells = curve.iter().map(|point| cell(&point.summaries[*measure])).collect();
             columns.push((heading(self.figure(*measure).words), cells));
         }
-
-        let height = columns.iter().map(|(heading, _)| heading.len()).max().unwrap_or(0);
-        let mut lines = vec![String::new(); height + curve.len()];
-        for (heading, cells) in columns {
-            let column = [vec![String::new(); height - heading.len()], heading, cells].concat();
-            let widest = column.iter().map(|cell| width(cell)).max().unwrap_or(0);
-            for (line, cell) in lines.iter_mut().zip(column) {
-                *line += &format!("{}{cell}", " ".repeat(2 + widest - width(&cell)));
-            }
-        }
-        lines.iter().map(|line| line.trim_end().to_owned()).collect()
+        columns_of_table(columns)
     }
 
     /// Plots one measure of one curve. All curves have the same scale for a measure.
@@ -97,7 +89,7 @@ impl Curves {
             let (Some(from), Some(to)) = (from.interval, to.interval) else { continue };
             for step in 1..right.saturating_sub(left) {
                 let part = step as f64 / (right - left) as f64;
-                grid[row_of(from.mean + part * (to.mean - from.mean))][left + step] = glyphs.link;
+                grid[row_of(from.value + part * (to.value - from.value))][left + step] = glyphs.link;
             }
         }
         for (column, summary) in &points {
@@ -107,8 +99,9 @@ impl Curves {
         for (index, place) in self.axis.places() {
             let summary = &curve[index].summaries[measure];
             let Some(interval) = summary.interval else { continue };
-            grid[row_of(interval.mean)][column_of(place)] = match partial_count(summary) {
+            grid[row_of(interval.value)][column_of(place)] = match partial_count(summary) {
                 Some(_) => glyphs.partial,
+                None if interval.is_lower_bound => '+',
                 None if is_cut_off(&curve[index]) => CUT_MARK,
                 None => glyphs.mean,
             };

@@ -81,7 +81,7 @@ impl FollowedFunction {
     pub fn result(&self) -> Observed {
         let steps =
             self.mistake.clone().map_or_else(|| Ok(self.steps.iter().chain(&self.latest).cloned().collect()), Err);
-        Observed { condition: self.condition.clone(), steps, evidence: Evidence::default() }
+        Observed { condition: self.condition.clone(), steps, evidence: Evidence::default(), last_count: None }
     }
 }
 

@@ -4,7 +4,7 @@ use super::*;
 use pessimist::check::{Claim, Property};
 use pessimist::node::{Fact, SimSpan};
 use pessimist::scenario::{Registry, Runner};
-use pessimist_check::measures::{FIGURES, Figure};
+use pessimist_check::measures::Figure;
 use pessimist_check::{Measure, Ruling};
 use pessimist_explain::why;
 use pessimist_report::unfinished_run;
@@ -73,11 +73,9 @@ fn claims_know_every_figure_of_compare() {
     let scenario = parse(&text);
     let runner = Registry::standard().prepare(&scenario).unwrap();
     let (judged, measures) = runner.measure(3).unwrap();
-    let values = judged.judge.figures(&measures);
     for measure in Measure::ALL {
         let Some(figure) = Figure::claimed(*measure) else { continue };
-        let value = values[FIGURES.iter().position(|other| other.name == figure.name).unwrap()];
-        let value = value.unwrap_or_else(|| panic!("{measure} has no value"));
+        let value = figure.value(&measures).unwrap_or_else(|| panic!("{measure} has no value"));
         let ruling = |claim: Claim| judged.judge.ruling(&claim, judged.end).0;
         assert_eq!(ruling(Claim::AtMost(*measure, value.ceil() as u64)), Ruling::Held, "{measure} {value}");
         assert_eq!(ruling(Claim::AtLeast(*measure, value.floor() as u64)), Ruling::Held, "{measure} {value}");
