@@ -71,6 +71,11 @@ fn guarded_main(registry: &Registry, sources: Option<&Sources>) -> ExitCode {
     termination::remove_builds();
     match ended {
         Ok(exit) => exit.into(),
+        // A state that stays in its program's process can turn out to be unreadable after the run.
+        Err(ref payload) if let Some(failure) = payload.downcast_ref::<pessimist_node::ProgramFailure>() => {
+            message!("{}", failure.describe(None));
+            Exit::Broken.into()
+        }
         Err(_) => {
             message!(
                 "\nThis is a bug in Pessimist, not in your scenario. Please report it with the command that you ran."

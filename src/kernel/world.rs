@@ -399,6 +399,7 @@ impl<N: Node> World<N> {
             Some(schedule) => progress.clock(plan, node, schedule.tick),
         };
         reading.was_wiped = process.disk.was_wiped;
+        reading.checks_copies = plan.checked_seed == Some(plan.seed);
         let (key, now, mut asked) = (wiring.choice_keys[node.index()], now.0, 0);
         let mut noted = calls.as_ref().map(|_| Vec::new());
         let mut choose = |bound: u32| {

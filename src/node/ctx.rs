@@ -72,6 +72,8 @@ pub struct ClockReading {
     pub has_started_later: bool,
     /// Whether this machine's disk has been wiped. Protocols cannot read this.
     pub was_wiped: bool,
+    /// Whether a program must check in this run that the copies of its states behave like originals. Protocols cannot read this.
+    pub checks_copies: bool,
 }
 
 /// The connection between a handler and the world around its node.
@@ -333,6 +335,11 @@ pub fn has_started_later<N: Node>(ctx: &Ctx<'_, N>) -> bool {
 /// log. A node writes that to its empty disk when it boots, and must not do so if the disk is empty because it was wiped.
 pub fn was_wiped<N: Node>(ctx: &Ctx<'_, N>) -> bool {
     ctx.clock.was_wiped
+}
+
+/// Returns whether a program must check the copies of its states in this run.
+pub fn checks_copies<N: Node>(ctx: &Ctx<'_, N>) -> bool {
+    ctx.clock.checks_copies
 }
 
 /// Makes a context note the line of each request.

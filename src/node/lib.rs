@@ -46,8 +46,8 @@ pub use condition::{ConditionFunction, FunctionResult, GlobalState, MessageInFli
 pub use contract::Contract;
 pub use copy_on_write::CopyOnWrite;
 pub use ctx::{
-    ClockReading, Ctx, Effect, asks_for_rule, has_started_later, in_run, locator_of, note_rule, reserve_effects,
-    rule_log, step_keeper, was_wiped, with_locator,
+    ClockReading, Ctx, Effect, asks_for_rule, checks_copies, has_started_later, in_run, locator_of, note_rule,
+    reserve_effects, rule_log, step_keeper, was_wiped, with_locator,
 };
 pub use derived::{FactKind, fault_heading, fault_links, fault_message};
 pub use erased::{AnyValue, Erased, ErasedConfig};

@@ -29,6 +29,7 @@ pub enum Answer {
 /// The result of a step.
 #[derive(PartialEq, Eq)]
 pub struct Step {
+    /// It has no fields if the state [stays in the process](crate::live).
     pub state: Record,
     pub badge: Badge,
     pub effects: Vec<Effect<ProgramNode>>,
@@ -37,7 +38,7 @@ pub struct Step {
 /// The parts of an instance's earlier answers. Most effects and many states have occurred before, although their step is new.
 #[derive(Default)]
 pub struct Parts {
-    pub tuples: Tuples,
+    tuples: Tuples,
     effects: Known<Effect<ProgramNode>>,
     states: Known<(Record, Badge)>,
     logs: Logs,
@@ -52,13 +53,19 @@ impl Parts {
         Parser { rest: line, lane: question.lane, values, logs: &mut self.logs, is_known_effect }.answer()
     }
 
-    /// Returns whether the opcodes of a pickle need not be read.
-    pub fn knows(&self, opcodes: &[u8]) -> bool {
-        if frame::ends_answer(opcodes) {
-            self.states.get(opcodes).is_some()
-        } else {
-            self.effects.get(opcodes).is_some()
-        }
+    /// Returns the reader for the values in a frame, and a function that says whether the opcodes of a pickle need not be read.
+    pub fn for_frame<'a>(
+        &'a mut self,
+        question: &Question<'a>,
+        names: &'a Names,
+    ) -> (value::Reader<'a>, impl Fn(&[u8]) -> bool + use<'a>) {
+        let Parts { tuples, effects, states, .. } = self;
+        let values = value::Reader::new(Some(question.cluster), names, tuples);
+        let is_known = |opcodes: &[u8]| match frame::ends_answer(opcodes) {
+            true => states.get(opcodes).is_some(),
+            false => effects.get(opcodes).is_some(),
+        };
+        (value::Reader { order: question.order(), ..values }, is_known)
     }
 }
 
@@ -159,6 +166,11 @@ impl Reader<'_> {
         if let Some(pickle) = answer.get("pickle") {
             return self.pickled_state(answer, pickle);
         }
+        if self.question.object.is_some() && answer.get("stays").is_some() {
+            let label = (Record::default(), self.badge_beside(answer));
+            self.states.keep(opcodes, &label);
+            return Ok(label);
+        }
         let Some(fields) = answer.get("state") else {
             return answer.refuse(r#"an answer such as {"state":{"term":1},"do":[]}"#);
         };
@@ -201,10 +213,15 @@ impl Reader<'_> {
             Some(before) => before.name(),
             None => self.values.names.get(answer.get("kind").map_or(Ok("State"), Value::text)?)?.as_str(),
         };
-        let [role, term] = ["role", "term"].map(|name| self.values.data(answer.get(name)?).ok());
-        let badge = badge_of(self.role(role.as_ref()), term.as_ref());
+        let badge = self.badge_beside(answer);
         let pickled = Pickled::new(bytes, badge.clone(), self.question.cluster, self.values.names);
         Ok((Record::from_pickle(Kind::plain(kind), pickled), badge))
+    }
+
+    /// Reads the label of a state from the fields `role` and `term` of an answer.
+    fn badge_beside(&mut self, answer: &Value) -> Badge {
+        let [role, term] = ["role", "term"].map(|name| self.values.data(answer.get(name)?).ok());
+        badge_of(self.role(role.as_ref()), term.as_ref())
     }
 
     /// Returns the word for the value of the field `role`; empty if it is no short word.

@@ -87,6 +87,7 @@ fn ask(name: &'static str, config: &Config, state: &GlobalState<'_, ProgramNode>
         chosen: Vec::new(),
         clock: None,
         lane: 0,
+        object: None,
     };
     result_in(&config.program.0.answer(&question), cluster)
 }

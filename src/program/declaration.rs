@@ -28,6 +28,11 @@ pub struct Declaration {
     pub has_inquiries: bool,
     /// Advice in the terms of the program's language, for a step that has two different results.
     pub hint: Option<String>,
+    /// Whether it can keep [objects](crate::objects), and its advice for a copy that differs from its original.
+    pub has_objects: bool,
+    pub copy_hint: Option<String>,
+    /// Whether the handler of a [live](crate::live) node waits for the answers to its requests.
+    pub waits: bool,
 }
 
 /// The values that a program gets back in the order in which it has written them. It gets the others sorted.
@@ -65,7 +70,6 @@ impl Declaration {
         if protocols.is_empty() {
             return refuse("at least one protocol", answer);
         }
-        let hint = answer["hint"].as_str().map(str::to_owned);
         let keeps = match (answer["changes"] == true, answer["lists"] == true) {
             (true, _) => Keeps::All,
             (_, true) => Keeps::Lists,
@@ -82,7 +86,19 @@ impl Declaration {
         };
         let conditions = answer.get("conditions").map_or(Ok(&[][..]), json::items)?;
         let conditions = conditions.iter().map(|it| DeclaredCondition::read(it, names)).collect::<Read<_>>()?;
-        Ok(Declaration { protocols, conditions, keeps, has_frames, has_batches, order, has_inquiries, hint })
+        Ok(Declaration {
+            protocols,
+            conditions,
+            keeps,
+            has_frames,
+            has_batches,
+            order,
+            has_inquiries,
+            hint: answer["hint"].as_str().map(str::to_owned),
+            has_objects: answer["objects"] == true,
+            copy_hint: answer["copy_hint"].as_str().map(str::to_owned),
+            waits: answer["waits"] == true,
+        })
     }
 }
 

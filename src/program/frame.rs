@@ -10,6 +10,7 @@ use crate::declaration::Order;
 use crate::list::List;
 use crate::memory::ByPrint;
 use crate::object::{Content, Object};
+use crate::objects::{OnObject, Task};
 use crate::pickle::{self, op};
 use crate::pickled::Pickled;
 use crate::question::{Input, Question, Sent, request};
@@ -343,6 +344,7 @@ impl Writer<'_> {
         if question.lane > 0 {
             self.name("lane").int(question.lane.into());
         }
+        question.object.into_iter().for_each(|object| self.on_object(object));
         if !question.chosen.is_empty() {
             self.text("chosen").raw(&[op::MARK]);
             question.chosen.iter().for_each(|number| _ = self.int((*number).into()));
@@ -355,6 +357,21 @@ impl Writer<'_> {
                 .int(uptime.0.into())
                 .int(error.0.into())
                 .raw(&[op::TUPLE]);
+        }
+    }
+
+    fn on_object(&mut self, OnObject { number, task, forget }: OnObject<'_>) {
+        self.name("object").int(number.into());
+        match task {
+            Task::Step => {}
+            Task::Stay => _ = self.name("stay").raw(&[op::NEWTRUE]),
+            Task::Again => _ = self.name("again").raw(&[op::NEWTRUE]),
+            Task::Look => _ = self.name("look").raw(&[op::NEWTRUE]),
+        }
+        if !forget.is_empty() {
+            self.text("forget").raw(&[op::MARK]);
+            forget.iter().for_each(|number| _ = self.int((*number).into()));
+            self.raw(&[op::LIST]);
         }
     }
 

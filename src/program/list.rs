@@ -93,6 +93,11 @@ impl List {
         list
     }
 
+    /// Returns whether this is a clone of the other list. Equal lists can have different layouts.
+    pub fn is_same_as(&self, other: &List) -> bool {
+        self.0.as_ref().map(Arc::as_ptr) == other.0.as_ref().map(Arc::as_ptr)
+    }
+
     /// Returns the number of items at the beginning that both lists share.
     pub fn shared_with(&self, other: &List) -> usize {
         self.common_beginning(other, List::eq, Data::eq)

@@ -1,25 +1,28 @@
 //! The node type of all programs: its handlers ask the program, or run the built-in client.
 
-use crate::answer::{Answer, Fault, badge_of};
+use crate::answer::{Answer, Fault, Step, badge_of};
 use crate::client::Client;
 use crate::data::Data;
 use crate::inquiry::AnsweredStep;
 use crate::json::Line;
+use crate::live::{LiveStep, Pace};
+use crate::original::Original;
 use crate::origins::places_of;
 use crate::owned_question::OwnedQuestion;
 use crate::question::{Input, Question, write_fields};
 use crate::record::Record;
 use crate::settings::Config;
 use crate::shared::Shared;
+use crate::state::{Place, ProgramState};
 use crate::text::printable;
 use pessimist_node::{
     Badge, ClockReading, Cluster, ConditionFunction, Ctx, FieldValue, Node, NodeId, Operation, ProgramFailure,
-    StepPlaces, fingerprint, locator_of, reserve_effects, step_keeper,
+    StepPlaces, checks_copies, fingerprint, locator_of, reserve_effects, step_keeper,
 };
 use serde::{Serialize, Serializer};
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
-/// Maximum number of random choices in one step: our choice. Each of them repeats the question.
+/// Maximum number of random choices in one step: our choice. Each of them costs a round trip.
 const MOST_CHOICES: usize = 1000;
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -30,7 +33,7 @@ pub struct ProgramNode {
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 enum State {
-    Program(Record, Badge),
+    Program(ProgramState, Badge),
     Client(Client),
 }
 
@@ -69,49 +72,121 @@ impl Context {
             chosen: Vec::new(),
             clock: None,
             lane: 0,
+            object: None,
         }
     }
 
-    /// Asks the program until it has all that it needs, requests its effects, and returns the new state.
-    fn step(self: &Arc<Self>, ctx: &mut Ctx<ProgramNode>, state: Option<&Record>, input: Input<'_>) -> State {
-        let mut question = self.question(ctx, state, input);
-        loop {
-            let answer = self.config.program.0.answer(&question);
-            if matches!(answer, Answer::Done(_) | Answer::Failed(_)) {
-                if let Some(locator) = locator_of(ctx) {
-                    locator.answer(places_of(&self.config.program, &question));
-                } else if let Some(keeper) = step_keeper(ctx) {
-                    keeper.keep(Arc::new(AnsweredStep {
-                        question: OwnedQuestion::new(&question, 0),
-                        answer: answer.clone(),
-                    }));
-                }
+    /// Carries out a step, requests its effects, and returns the new state. A boot has no state before it.
+    fn step(self: &Arc<Self>, ctx: &mut Ctx<ProgramNode>, before: Option<&ProgramState>, input: Input<'_>) -> State {
+        let (step, state) = match before {
+            Some(before) if before.pace.is_live() => self.step_in_process(ctx, before, input),
+            _ => self.step_on_copy(ctx, before, input),
+        };
+        reserve_effects(ctx, step.effects.len());
+        step.effects.iter().for_each(|effect| ctx.effect(effect.clone()));
+        State::Program(state, step.badge.clone())
+    }
+
+    fn step_on_copy(
+        self: &Arc<Self>,
+        ctx: &mut Ctx<ProgramNode>,
+        before: Option<&ProgramState>,
+        input: Input<'_>,
+    ) -> (Arc<Step>, ProgramState) {
+        let steps = &self.config.program.0;
+        let mut question = self.question(ctx, before.map(ProgramState::record), input);
+        let answer = complete(ctx, &mut question, &mut |question| steps.answer(question));
+        self.show_step(ctx, &question, &answer);
+        let step = self.result(&question, answer);
+
+        let mut state = ProgramState::from_record(step.state.clone());
+        if steps.declaration.has_objects {
+            state.pace = before.map_or(Pace::default(), |it| it.pace).after_step(question.state, &step.state);
+            let at_boot = (before.is_none() && checks_copies(ctx)).then(Original::default);
+            if let Some(original) = before.map_or(&at_boot, |it| &it.original) {
+                state.original = original.follow(&question, &step).unwrap_or_else(|it| self.fail(&question, &it));
             }
-            match answer {
-                Answer::Done(step) => {
-                    reserve_effects(ctx, step.effects.len());
-                    step.effects.iter().for_each(|effect| ctx.effect(effect.clone()));
-                    return State::Program(step.state.clone(), step.badge.clone());
-                }
-                Answer::Choose(_) if question.chosen.len() == MOST_CHOICES => {
-                    let text = format!("expected at most {MOST_CHOICES} random choices in one step, found more");
-                    self.fail(&question, &Fault { text, place: None })
-                }
-                Answer::Choose(bound) => question.chosen.push(ctx.choose(bound)),
-                Answer::Clock => {
-                    let (wall, (_, latest)) = (ctx.now(), ctx.now_interval());
-                    let (error, uptime) = (latest.since(wall), ctx.uptime());
-                    question.clock = Some(ClockReading { wall, error, uptime, ..ClockReading::default() });
-                }
-                Answer::Failed(fault) => self.fail(&question, &fault),
+        }
+        (step, state)
+    }
+
+    fn step_in_process(
+        self: &Arc<Self>,
+        ctx: &mut Ctx<ProgramNode>,
+        before: &ProgramState,
+        input: Input<'_>,
+    ) -> (Arc<Step>, ProgramState) {
+        let steps = &self.config.program.0;
+        let (pickle, history) = match &before.place {
+            Place::Simulator(pickle) => (Some(pickle), None),
+            Place::Process(history, _) => (None, Some(history)),
+        };
+        let mut question = self.question(ctx, pickle, input);
+        let mut live = LiveStep::new(steps, history);
+        let mut answer = complete(ctx, &mut question, &mut |question| live.answer(question));
+
+        // Only a step on a copy can be followed, or saved for a debugger.
+        let has_failed = matches!(answer, Answer::Failed(_)) && !live.is_lost;
+        if has_failed || locator_of(ctx).is_some() || step_keeper(ctx).is_some() {
+            question.state = Some(before.record());
+            let on_copy = steps.answer(&question);
+            self.show_step(ctx, &question, &on_copy);
+            if matches!(on_copy, Answer::Failed(_)) {
+                answer = on_copy;
             }
+        }
+
+        let step = self.result(&question, answer);
+        let place = Place::Process(live.after.expect("the step has reached its end"), OnceLock::new());
+        (step, ProgramState { place, pace: before.pace.after_live_step(), original: None })
+    }
+
+    /// Hands a step to the locator, if the run is repeated to look into its steps.
+    fn show_step(&self, ctx: &mut Ctx<ProgramNode>, question: &Question<'_>, answer: &Answer) {
+        if let Some(locator) = locator_of(ctx) {
+            locator.answer(places_of(&self.config.program, question));
+        } else if let Some(keeper) = step_keeper(ctx) {
+            keeper.keep(Arc::new(AnsweredStep { question: OwnedQuestion::new(question, 0), answer: answer.clone() }));
+        }
+    }
+
+    /// Returns the result in a [complete] answer, or ends the run.
+    fn result(&self, question: &Question<'_>, answer: Answer) -> Arc<Step> {
+        match answer {
+            Answer::Done(step) => step,
+            Answer::Failed(fault) => self.fail(question, &fault),
+            Answer::Choose(_) | Answer::Clock => unreachable!("all requests were served"),
         }
     }
 
     /// Ends the run, as a panic of a protocol in Rust does.
-    fn fail(&self, question: &Question<'_>, fault: &Fault) -> ! {
+    pub fn fail(&self, question: &Question<'_>, fault: &Fault) -> ! {
         let text = format!("{}\n  {}", question.describe(), printable(&fault.text));
         ProgramFailure { program: self.config.program.name().to_owned(), text, place: fault.place.clone() }.raise()
+    }
+}
+
+/// Asks until the program has all the choices and the clock that it needs, and adds these to the question.
+fn complete(
+    ctx: &mut Ctx<ProgramNode>,
+    question: &mut Question<'_>,
+    ask: &mut impl FnMut(&Question<'_>) -> Answer,
+) -> Answer {
+    loop {
+        match ask(question) {
+            Answer::Choose(_) if question.chosen.len() == MOST_CHOICES => {
+                return Answer::failed(format!(
+                    "expected at most {MOST_CHOICES} random choices in one step, found more"
+                ));
+            }
+            Answer::Choose(bound) => question.chosen.push(ctx.choose(bound)),
+            Answer::Clock => {
+                let (wall, (_, latest)) = (ctx.now(), ctx.now_interval());
+                let (error, uptime) = (latest.since(wall), ctx.uptime());
+                question.clock = Some(ClockReading { wall, error, uptime, ..ClockReading::default() });
+            }
+            answer => return answer,
+        }
     }
 }
 
@@ -125,7 +200,7 @@ fn locate_client(ctx: &mut Ctx<ProgramNode>) {
 impl ProgramNode {
     /// Returns the state, unless this is a built-in client.
     pub fn record(&self) -> Option<&Record> {
-        if let State::Program(record, _) = &self.state { Some(record) } else { None }
+        if let State::Program(state, _) = &self.state { Some(state.record()) } else { None }
     }
 
     pub fn context(&self) -> &Arc<Context> {
@@ -201,17 +276,16 @@ impl Node for ProgramNode {
     }
 
     fn with_field(&self, name: &str, value: FieldValue<&Self>) -> Option<Self> {
-        let State::Program(state, _) = &self.state else { return None };
         let (value, has_role) = match value {
-            FieldValue::AsIn(other @ ProgramNode { state: State::Program(record, _), .. }) => {
-                (FieldValue::AsIn(record), if name == "role" { other } else { self })
-            }
-            FieldValue::AsIn(_) => return None,
+            FieldValue::AsIn(other) => (FieldValue::AsIn(other.record()?), if name == "role" { other } else { self }),
             FieldValue::Number(number) => (FieldValue::Number(number), self),
         };
-        let state = state.with_field(name, value)?;
+        let state = self.record()?.with_field(name, value)?;
         let badge = badge_of(has_role.badge().role, state.field("term"));
-        Some(ProgramNode { state: State::Program(state, badge), context: self.context.clone() })
+        Some(ProgramNode {
+            state: State::Program(ProgramState::from_record(state), badge),
+            context: self.context.clone(),
+        })
     }
 
     fn badge(&self) -> Badge {
@@ -225,7 +299,7 @@ impl Node for ProgramNode {
 impl Serialize for ProgramNode {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         match &self.state {
-            State::Program(state, _) => state.serialize(serializer),
+            State::Program(state, _) => state.record().serialize(serializer),
             State::Client(client) => client.serialize(serializer),
         }
     }

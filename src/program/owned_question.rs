@@ -63,6 +63,7 @@ impl OwnedQuestion {
             chosen: self.chosen.clone(),
             clock: self.clock,
             lane: self.lane,
+            object: None,
         }
     }
 }

@@ -5,8 +5,8 @@
 
 use crate::changes::Form;
 use crate::data::Read;
-use crate::known_lists::{Beginning, KnownLists};
-use crate::value::{Tuples, Value};
+use crate::known_lists::{Beginning, KnownLists, Opcodes};
+use crate::value::{self, Value};
 
 /// The opcodes, with the names that `pickletools` gives them.
 pub mod op {
@@ -56,6 +56,11 @@ pub mod op {
 /// Maximum depth of a value. It is that of JSON's reader, and keeps recursion within the stack.
 pub const DEEPEST: u8 = 128;
 
+/// Returns the error for a value that is deeper than that.
+pub fn too_deep() -> String {
+    format!("expected values with at most {DEEPEST} levels, found a deeper one: keep a list")
+}
+
 const TOO_LARGE: &str = "expected a number between -2^63 and 2^63, found a larger one\nKeep its remainder, such as number % 2**63, or its text.";
 
 /// The length of `PROTO` and `FRAME` with their arguments.
@@ -71,7 +76,7 @@ fn framed(bytes: &[u8]) -> Option<&[u8]> {
 
 /// The parts of earlier answers that need not be read again.
 pub struct Earlier<'e> {
-    pub tuples: &'e Tuples,
+    pub values: value::Reader<'e>,
     pub lists: &'e mut KnownLists,
     pub lane: u32,
 }
@@ -82,6 +87,8 @@ pub struct Reader<'a, 'e> {
     earlier: Option<Earlier<'e>>,
     /// The offsets of the open marks after which it has skipped the items of a known list.
     skipped: Vec<usize>,
+    /// The offsets of the lengths of frames within long pickles.
+    frames: Vec<usize>,
     at: usize,
     stack: Vec<Value<'a>>,
     /// One for each value on the stack.
@@ -101,7 +108,8 @@ struct Slot {
 impl<'a, 'e> Reader<'a, 'e> {
     pub fn new(bytes: &'a [u8], earlier: Option<Earlier<'e>>) -> Self {
         let (stack, slots) = (Vec::with_capacity(24), Vec::with_capacity(24));
-        Reader { bytes, earlier, skipped: Vec::new(), at: 0, stack, slots, marks: Vec::new(), is_too_deep: false }
+        let (skipped, frames, marks) = Default::default();
+        Reader { bytes, earlier, skipped, frames, at: 0, stack, slots, marks, is_too_deep: false }
     }
 
     /// Returns the number of bytes that were read.
@@ -125,14 +133,15 @@ impl<'a, 'e> Reader<'a, 'e> {
             return Ok(Some(Value::Bytes(opcodes)));
         }
 
-        // The items of a tuple that follows an empty list can look like those of a known list. Such a pickle is read again.
+        // The items of a tuple that follows an empty list can look like those of a known list, and an item can begin like a known one.
+        // Such a pickle is read again.
         let start = self.at;
         let value = self.value().or_else(|| {
             *self = Reader { at: start, ..Reader::new(self.bytes, None) };
             self.value()
         });
         value.map(Some).ok_or_else(|| match self.is_too_deep {
-            true => format!("expected values with at most {DEEPEST} levels, found a deeper one: keep a list"),
+            true => too_deep(),
             false => format!("expected a pickle of plain values, found something else at byte {}", self.at),
         })
     }
@@ -180,7 +189,10 @@ impl<'a, 'e> Reader<'a, 'e> {
     fn combine(&mut self, code: u8, start: usize) -> Option<()> {
         match code {
             op::PROTO => self.at += 1,
-            op::FRAME => self.at += 8,
+            op::FRAME => {
+                self.frames.extend((!self.stack.is_empty()).then_some(self.at));
+                self.at += 8;
+            }
             op::MARK => {
                 self.marks.push((self.stack.len(), start));
                 self.skip_known_items(start);
@@ -197,7 +209,8 @@ impl<'a, 'e> Reader<'a, 'e> {
             op::APPENDS | op::SETITEMS | op::ADDITEMS => {
                 let (height, mark) = self.marks.pop()?;
                 self.skipped.pop_if(|skipped| *skipped == mark);
-                self.keep_known_items(height, mark, start);
+                self.require_container(height)?;
+                self.keep_known_items(height, start);
                 self.extend(height)?;
             }
             op::STACK_GLOBAL | op::REDUCE => {
@@ -224,8 +237,12 @@ impl<'a, 'e> Reader<'a, 'e> {
         // An effect and the arguments of a call are tuples too, but no values.
         let is_value = !matches!(self.bytes.get(self.at), Some(&(op::STOP | op::REDUCE)));
         let opcodes = &self.bytes[start..self.at];
-        let known =
-            self.earlier.as_ref().filter(|_| is_value).and_then(|earlier| earlier.tuples.get(opcodes)).cloned();
+        let known = self
+            .earlier
+            .as_ref()
+            .filter(|_| is_value)
+            .and_then(|earlier| earlier.values.tuples.get(opcodes))
+            .cloned();
 
         let depth = self.close_slots(height)?;
         let items = self.stack.drain(height..);
@@ -244,15 +261,16 @@ impl<'a, 'e> Reader<'a, 'e> {
         Some(())
     }
 
-    /// Returns whether the value below this height is a list, and this mark follows its opcode.
-    fn is_list_before(&self, height: usize, mark: usize) -> bool {
-        let start = height.checked_sub(1).and_then(|below| self.slots.get(below)).map(|slot| slot.start);
-        start.is_some_and(|start| start + 1 == mark && self.bytes[start] == op::EMPTY_LIST)
+    /// Returns the offset of the first item, if the value below this height is a list whose opcode a mark follows.
+    fn first_item_below(&self, height: usize) -> Option<usize> {
+        let start = self.slots.get(height.checked_sub(1)?)?.start;
+        self.bytes[start..].starts_with(&[op::EMPTY_LIST, op::MARK]).then_some(start + 2)
     }
 
     /// Skips the first items of a list, if an earlier one has begun with the same.
     fn skip_known_items(&mut self, mark: usize) -> Option<()> {
-        let earlier = self.earlier.as_ref().filter(|_| self.is_list_before(self.stack.len(), mark))?;
+        self.first_item_below(self.stack.len()).filter(|first| *first == self.at)?;
+        let earlier = self.earlier.as_mut()?;
         let (beginning, length) = earlier.lists.beginning_of(earlier.lane, &self.bytes[self.at..])?;
 
         self.at += length;
@@ -261,22 +279,30 @@ impl<'a, 'e> Reader<'a, 'e> {
         Some(())
     }
 
-    /// Remembers the known tuples with which a list begins. Its items are above this height, and end at the offset `end`.
-    fn keep_known_items(&mut self, height: usize, mark: usize, end: usize) -> Option<()> {
-        let beginning = match self.stack.get(height.checked_sub(1)?).filter(|_| self.is_list_before(height, mark))? {
-            Value::Continued(beginning, _) => beginning,
-            _ => &Beginning::default(),
+    /// Converts the items above this height, which end at the offset `end`, and remembers them with the list below them. A long list
+    /// gets its items in several such batches.
+    fn keep_known_items(&mut self, height: usize, end: usize) -> Option<()> {
+        let first = self.first_item_below(height)?;
+        let beginning = match &self.stack[height - 1] {
+            Value::Continued(beginning, more) if more.is_empty() => beginning,
+            Value::List(items) if items.is_empty() => &Beginning::default(),
+            _ => return None,
         };
-
-        let ends = self.slots.get(height + 1..)?.iter().map(|slot| slot.start).chain([end]);
-        let known = |(item, end): (&Value, usize)| match item {
-            Value::Data(item) => Some((item.clone(), end - mark - 1)),
-            _ => None,
-        };
-        let more = self.stack[height..].iter().zip(ends).map_while(known).collect();
+        let items = Some(&self.stack[height..]).filter(|items| beginning.is_worth_keeping(items.len()))?;
 
         let earlier = self.earlier.as_mut()?;
-        earlier.lists.keep(earlier.lane, &self.bytes[mark + 1..], beginning, more);
+        let items = earlier.values.all(items).ok()?;
+        let ends = self.slots[height + 1..].iter().map(|slot| slot.start).chain([end]);
+        let opcodes = Opcodes {
+            bytes: &self.bytes[first..],
+            ends: ends.map(|end| end - first).collect(),
+            frames: self.frames.iter().filter_map(|offset| offset.checked_sub(first)).collect(),
+        };
+        let whole = earlier.lists.keep(earlier.lane, beginning, items, opcodes);
+
+        // The slots stay until the caller has taken the depth from them.
+        self.stack.truncate(height);
+        self.stack[height - 1] = Value::Continued(whole, Vec::new());
         Some(())
     }
 
@@ -315,8 +341,14 @@ impl<'a, 'e> Reader<'a, 'e> {
         (!self.is_too_deep).then_some(depth)
     }
 
+    /// Fails if the value below this height lies before the last mark. The container has then been skipped as a known item.
+    fn require_container(&self, height: usize) -> Option<()> {
+        (height > self.marks.last().map_or(0, |(height, _)| *height)).then_some(())
+    }
+
     /// Moves the values above a height into the container below them.
     fn extend(&mut self, height: usize) -> Option<()> {
+        self.require_container(height)?;
         let (more, depth) = self.pop(height)?;
         let slot = self.slots.last_mut()?;
         slot.depth = slot.depth.max(depth);

@@ -8,6 +8,7 @@ use crate::record::Names;
 use crate::worker::{Connection, Duty, Worker};
 use serde_json::Value as Json;
 use std::sync::{Condvar, Mutex, MutexGuard, PoisonError};
+use std::thread::{self, ThreadId};
 use std::time::{Duration, Instant};
 
 /// Maximum number of instances that may hang or end before no further one is started. Each can cost seconds, and a sweep has thousands of runs.
@@ -31,8 +32,8 @@ pub struct Pool {
 
 #[derive(Default)]
 struct State {
-    /// For each duty, the instances that wait for a question, and the number of the others.
-    idle: [Vec<Worker>; 2],
+    /// For each duty, the instances that wait for a question, each with the thread that has used it last, and the number of the others.
+    idle: [Vec<(ThreadId, Worker)>; 2],
     busy: [usize; 2],
     /// The time that threads have waited since the last start.
     waited: Duration,
@@ -53,7 +54,8 @@ impl Pool {
         let (worker, declared) = Worker::start(first, Duty::Step)?;
         let declaration = Declaration::read(&declared, names)?;
         let checker = Worker::start_like(second, Duty::Check, &declared)?;
-        let state = Mutex::new(State { idle: [vec![worker], vec![checker]], ..State::default() });
+        let idle = [worker, checker].map(|it| vec![(thread::current().id(), it)]);
+        let state = Mutex::new(State { idle, ..State::default() });
         Ok((Pool { declared, state, released: Default::default(), connect }, declaration))
     }
 
@@ -66,11 +68,27 @@ impl Pool {
             ));
         }
         state.busy[duty as usize] += 1;
-        let idle = state.idle[duty as usize].pop();
+
+        // The instance that this thread has used last has its objects.
+        let (me, idle) = (thread::current().id(), &mut state.idle[duty as usize]);
+        let own = idle.iter().rposition(|(user, _)| *user == me);
+        let idle = own.map(|index| idle.remove(index)).or_else(|| idle.pop());
         drop(state);
+
         let lease = Lease { pool: self, duty };
-        let start = || Worker::start_like((self.connect)(duty)?, duty, &self.declared);
-        Ok((idle.map_or_else(|| start().inspect_err(|why| self.count_loss(why)), Ok)?, lease))
+        Ok((idle.map_or_else(|| self.start_another(duty), |(_, worker)| Ok(worker))?, lease))
+    }
+
+    /// Returns an instance that has never carried out a step.
+    pub fn take_new(&self) -> Read<(Worker, Lease<'_>)> {
+        locked(&self.state).busy[Duty::Step as usize] += 1;
+        let lease = Lease { pool: self, duty: Duty::Step };
+        Ok((self.start_another(Duty::Step)?, lease))
+    }
+
+    fn start_another(&self, duty: Duty) -> Read<Worker> {
+        let started = (self.connect)(duty).and_then(|it| Worker::start_like(it, duty, &self.declared));
+        started.inspect_err(|why| self.count_loss(why))
     }
 
     /// Notes that an instance has hung or ended.
@@ -104,7 +122,7 @@ impl Pool {
 
 impl Lease<'_> {
     pub fn give_back(self, worker: Worker) {
-        locked(&self.pool.state).idle[self.duty as usize].push(worker);
+        locked(&self.pool.state).idle[self.duty as usize].push((thread::current().id(), worker));
     }
 }
 

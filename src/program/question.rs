@@ -9,6 +9,7 @@ use crate::data::Data;
 use crate::declaration::Order;
 use crate::json::Line;
 use crate::node::Context;
+use crate::objects::OnObject;
 use crate::record::{Kind, Name, Record};
 use crate::text::cut;
 use pessimist_node::{ClockReading, Cluster, Datum, NodeId, Op, Operation, Retry, SortedMap, fingerprint, value_in};
@@ -33,7 +34,7 @@ pub struct Question<'a> {
     pub context: &'a Arc<Context>,
     pub cluster: &'a Cluster,
     pub me: NodeId,
-    /// The node's state; `None` before it has booted.
+    /// The node's state; `None` before it has booted, and if the instance has its object.
     pub state: Option<&'a Record>,
     pub input: Input<'a>,
     /// The random numbers and the clock, if the program has asked for them in this step.
@@ -42,6 +43,8 @@ pub struct Question<'a> {
     /// Identifies the run among those that take turns. A large value is sent as a change of its last version in this run. No answer
     /// depends on the lane.
     pub lane: u32,
+    /// The object that takes the step, if the instance keeps it.
+    pub object: Option<OnObject<'a>>,
 }
 
 /// The large values that one process has received last, by the lane, the hash of the node's name and the field of its state.
@@ -85,6 +88,9 @@ impl Question<'_> {
         line.field("me").data(&Data::Node(self.me)).item().raw(&self.context.fields);
         if self.lane > 0 {
             line.field("lane").data(&Data::Int(self.lane.into()));
+        }
+        if let Some(OnObject { number, forget, .. }) = self.object {
+            line.field("object").data(&Data::Int(number.into())).field("forget").raw(&format!("{forget:?}"));
         }
         if !self.chosen.is_empty() {
             line.field("chosen").raw(&format!("{:?}", self.chosen));

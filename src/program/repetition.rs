@@ -107,11 +107,7 @@ pub fn failure(first: &Answer, again: &Answer, cluster: &Cluster, hint: Option<&
         _ if first == again => return None,
         (_, Answer::Failed(_)) => return Some(again.clone()),
         (Answer::Done(first), Answer::Done(again)) => difference(first, again, cluster)?,
-        _ => [first, again].map(|answer| match answer {
-            Answer::Choose(bound) => format!("it chooses among {bound} items"),
-            Answer::Clock => "it reads the clock".to_owned(),
-            Answer::Done(_) | Answer::Failed(_) => "it ends".to_owned(),
-        }),
+        _ => [first, again].map(summary),
     };
     Some(Answer::failed(format!(
         "this step was carried out twice, with different results:\n  {}\n  {}\n\
@@ -122,8 +118,26 @@ pub fn failure(first: &Answer, again: &Answer, cluster: &Cluster, hint: Option<&
     )))
 }
 
+/// Describes the kind of an answer.
+pub fn summary(answer: &Answer) -> String {
+    match answer {
+        Answer::Choose(bound) => format!("it chooses among {bound} items"),
+        Answer::Clock => "it reads the clock".to_owned(),
+        Answer::Done(_) => "it ends".to_owned(),
+        Answer::Failed(fault) => format!("it fails: {}", fault.text.replace('\n', "\n  ")),
+    }
+}
+
+/// Returns whether two results have the same state, and the same effects in any order.
+pub fn differ_only_in_order(first: &Step, again: &Step) -> bool {
+    let mut left: Vec<_> = again.effects.iter().filter(is_compared).collect();
+    let mut take = |effect| left.iter().position(|it| has_same_content(effect, it)).map(|index| left.remove(index));
+    let has_all = first.effects.iter().filter(is_compared).all(|effect| take(effect).is_some());
+    has_all && left.is_empty() && first.state.print() == again.state.print()
+}
+
 /// Describes the first field or effect in which two results differ, for each of them.
-fn difference(first: &Step, again: &Step, cluster: &Cluster) -> Option<[String; 2]> {
+pub fn difference(first: &Step, again: &Step, cluster: &Cluster) -> Option<[String; 2]> {
     let states = [&first.state, &again.state];
     if first.state.key() != again.state.key() && first.state.print() != again.state.print() {
         let mut names = states.iter().flat_map(|state| state.fields().keys()).map(|name| name.as_str());

@@ -12,6 +12,7 @@ use pessimist_scenario::syntax::{Body, Kind as Syntax, Node};
 use pessimist_scenario::{Declared, Mistake, Registry, Setting, resumable, with_declared};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::sync::Arc;
+use std::sync::atomic::AtomicUsize;
 
 /// One protocol of a program, with the settings of a scenario.
 #[derive(Clone)]
@@ -19,6 +20,8 @@ pub struct Config {
     pub program: Program,
     index: usize,
     pub settings: Record,
+    /// The number of steps that were repeated to build [originals](crate::original).
+    pub(crate) repeated_steps: Arc<AtomicUsize>,
 }
 
 impl Config {
@@ -100,7 +103,8 @@ fn read(program: &Program, index: usize, node: &Node) -> Checked<Config> {
             _ => settings.insert(name, given),
         };
     }
-    Ok(Config { program: program.clone(), index, settings: Record::new(Kind::plain("Settings"), settings) })
+    let settings = Record::new(Kind::plain("Settings"), settings);
+    Ok(Config { program: program.clone(), index, settings, repeated_steps: Arc::default() })
 }
 
 /// Converts a value of a scenario. A word such as `Epoch` becomes a text.

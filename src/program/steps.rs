@@ -6,6 +6,7 @@ use crate::conditions::are_both_false;
 use crate::data::Read;
 use crate::declaration::Declaration;
 use crate::memory::{self, Memory};
+use crate::original::Checked;
 use crate::pool::{Connect, Pool};
 use crate::question::Question;
 use crate::record::Names;
@@ -18,6 +19,7 @@ pub struct Steps {
     pub declaration: Declaration,
     pub names: Names,
     sampler: Sampler,
+    pub checked: Checked,
     pub pool: Pool,
     memory: Answers,
 }
@@ -38,7 +40,7 @@ impl Steps {
         let names = Names::default();
         let (pool, declaration) = Pool::start(connect, &names)?;
         let (sampler, memory) = (Sampler::default(), Answers(Memory::new(memory::LIMIT)));
-        Ok(Steps { name: name.to_owned(), declaration, names, sampler, memory, pool })
+        Ok(Steps { name: name.to_owned(), declaration, names, sampler, checked: Checked::default(), memory, pool })
     }
 
     /// Returns the answer to a question, from memory if possible.

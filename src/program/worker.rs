@@ -6,7 +6,8 @@ use crate::data::Read;
 use crate::declaration::{Declaration, Order};
 use crate::frame::Purpose;
 use crate::known_lists::KnownLists;
-use crate::pickle::Earlier;
+use crate::objects::Objects;
+use crate::pickle::{Earlier, too_deep};
 use crate::question::{Question, Sent};
 use crate::record::Names;
 use crate::text::cut;
@@ -49,6 +50,7 @@ pub struct Worker {
     memo: frame::Memo,
     parts: Parts,
     lists: KnownLists,
+    pub objects: Objects,
 }
 
 /// An answer as the program has sent it, and as it was understood.
@@ -68,6 +70,11 @@ impl Received {
         let bytes = memory::estimated_size(&why, 0);
         Received { sent: Vec::new(), answer: Answer::failed(why), bytes, is_lost: true }
     }
+
+    /// Returns the number of bytes that the program has sent.
+    pub fn length(&self) -> usize {
+        self.sent.len()
+    }
 }
 
 /// A question, and the earlier answer to it if it is repeated. If the instance sends the same again, that need not be read.
@@ -82,8 +89,8 @@ impl Worker {
         if let Some(error) = declared["error"].as_str() {
             return Err(error.to_owned());
         }
-        let (sent, memo, parts, lists) = Default::default();
-        Ok((Worker { connection, duty, sent, context: 0, cluster: None, memo, parts, lists }, declared))
+        let (sent, memo, parts, lists, objects) = Default::default();
+        Ok((Worker { connection, duty, sent, context: 0, cluster: None, memo, parts, lists, objects }, declared))
     }
 
     /// Starts a further instance, which must declare the same as the first.
@@ -107,6 +114,21 @@ impl Worker {
             .iter()
             .for_each(|(question, _)| self.add_to_frame(&mut questions, declaration, question, Purpose::Step));
         self.exchange_frame(declaration, names, &questions, asked)
+    }
+
+    /// Serves the request of a handler that waits, with the value that the question has got last. Returns the next answer.
+    pub fn resume(
+        &mut self,
+        declaration: &Declaration,
+        names: &Names,
+        question: &Question<'_>,
+        request: &Answer,
+    ) -> Read<Vec<Received>> {
+        let value = match (request, question.clock) {
+            (Answer::Clock, Some(clock)) => format!("[{},{},{}]", clock.wall.0, clock.uptime.0, clock.error.0),
+            _ => format!("{:?}", question.chosen.last().as_slice()),
+        };
+        self.exchange_frame(declaration, names, value.as_bytes(), &[(question, None)])
     }
 
     /// Sends a request of an [inquiry](crate::inquiry), and returns the reply.
@@ -192,9 +214,11 @@ impl Worker {
         }
 
         // A library that keeps no order sends its large values as changes, and these must be read part by part.
-        let known = Earlier { tuples: &self.parts.tuples, lists: &mut self.lists, lane: question.lane };
+        let (values, is_known) = self.parts.for_frame(question, names);
+        let known = Earlier { values, lists: &mut self.lists, lane: question.lane };
         let known = (question.order() == Order::Maps).then_some(known);
-        let (value, length) = frame::answer(rest, known, &|opcodes| self.parts.knows(opcodes))?;
+        let (value, length) = frame::answer(rest, known, &is_known)?;
+        drop(is_known);
 
         // A pickled state takes little more than its length, unless something looks at it.
         let pickled = if let Some(Value::Bytes(bytes)) = value.get("pickle") { bytes.len() } else { 0 };
@@ -262,6 +286,7 @@ impl Worker {
 fn parse(line: &str) -> Read<Json> {
     match serde_json::from_str(line) {
         Ok(object @ Json::Object(_)) => Ok(object),
+        Err(error) if error.to_string().starts_with("recursion limit") => Err(too_deep()),
         Err(error) if line.starts_with('{') => {
             Err(format!("expected a line of JSON, found {:?}\n{error}", cut(line, 100)))
         }

@@ -77,13 +77,16 @@ public class Lists extends Pessimist.Node {
 
     /** Makes the lists long again, and remembers their content. */
     void finish() {
-        List<Object> commands = List.of("é\t\"", 1L << 40, List.of(1, List.of(2)), Map.of("key", 1), Set.of(3));
-        while (log.size() < 20) log.add(new Entry(log.size(), commands.get(log.size() % 5), List.of()));
+        while (log.size() < 20) log.add(new Entry(log.size(), newCommands().get(log.size() % 5), new ArrayList<>()));
         while (cells.size() < 20) cells.add(new Cell());
         while (queue.size() < 20) queue.add("item " + queue.size());
 
         expected = checksum();
         setTimer(new Tick(), "1ms");
+    }
+
+    static List<Object> newCommands() {
+        return List.of("é\t\"", 1L << 40, new ArrayList<>(List.of(1, List.of(2))), new HashMap<>(Map.of("key", 1)), new HashSet<>(Set.of(3)));
     }
 
     int checksum() { return List.of(log, cells, alias, queue, Arrays.toString(numbers)).toString().hashCode(); }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"hash/crc32"
 	"math"
+	"slices"
 )
 
 type Entry struct {
@@ -48,14 +49,14 @@ func (l *Lists) Boot() {
 
 func (l *Lists) OnShare(sender string, m Share) {
 	l.check()
-	l.Log = append(l.Log, m.Entries...)
+	l.Log = append(slices.Clip(l.Log), m.Entries...)
 	l.finish()
 }
 
 func (l *Lists) WhenTick(Tick) {
 	l.check()
 	for len(l.Log) < 24 {
-		l.Log = append(l.Log, newEntry(l.Ticks+len(l.Log)))
+		l.Log = append(slices.Clip(l.Log), newEntry(l.Ticks+len(l.Log)))
 	}
 	l.Ticks++
 	l.change(l.Ticks * 7 % len(l.Log))

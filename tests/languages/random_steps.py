@@ -81,13 +81,15 @@ def in_plain_python(seed):
 
 
 class Steps(Node):
-    defaults = {"dice": 0}
+    defaults = {"dice": 0, "is_large": False}
 
     def boot(self):
         if self.disk:
             assert describe(self.disk["first"], None) == self.expected(STEPS - 1)[1]
             print("the disk agrees")
         self.first, self.second, self.step = {}, {}, 0
+        # The first ten pickles have nearly 4 MB. So a large state becomes live some steps later, and is pickled every twenty or so.
+        self.ballast = "x" * 399_000 * self.settings["is_large"]
         if not self.disk:
             self.set_timer("next", "1ms")
 
@@ -100,6 +102,7 @@ class Steps(Node):
         self.send(self.me, "Copy", step=self.step, first=self.first)
 
         self.step += 1
+        self.ballast = self.ballast[:1000] if self.step == 5 else self.ballast
         if self.step < STEPS:
             self.set_timer("next", "1ms")
         else:

@@ -16,7 +16,7 @@ from typing import Any, NamedTuple
 
 _PLAIN = (int, str, bool, float, bytes, type(None))
 _VIEWS: tuple[type, ...] = (type({}.keys()), type({}.values()), type({}.items()))
-_DEEPEST = 30  # levels of a value that are copied. A value that contains itself ends here.
+_DEEPEST = 30  # levels of a value that are copied
 _MOST_CHANGES = 8  # in one collection. With more, the whole collection counts as replaced. Our choice.
 
 # The levels of a value that are written, and the items of each collection, from the longest form to the shortest.
@@ -30,6 +30,16 @@ class Missing(enum.Enum):
 MISSING = Missing.MISSING  # stands for an attribute, a key or an index that does not exist
 
 
+class _LeftOut:
+    """Stands for a part that a copy leaves out. It equals every value."""
+
+    def __eq__(self, other: object) -> bool:
+        return True
+
+
+LEFT_OUT = _LeftOut()
+
+
 class FrozenObject:
     """The copy of an object of one of the program's classes."""
 
@@ -37,7 +47,7 @@ class FrozenObject:
         self.cls, self.fields = cls, fields
 
     def __eq__(self, other: object) -> bool:
-        return class_of(other) is self.cls and self.fields == attributes(other)
+        return other is LEFT_OUT or class_of(other) is self.cls and self.fields == attributes(other)
 
 
 def class_of(value: object) -> type:
@@ -70,31 +80,40 @@ def is_same(copy: Any, value: Any) -> bool:
     return bool(copy == value)
 
 
-def frozen(value: Any, earlier: Any = MISSING, depth: int = 0) -> Any:
-    """Returns a copy that later lines cannot change. It shares the unchanged parts of an earlier copy."""
-    if type(value) in _PLAIN or depth > _DEEPEST:
+def frozen(value: Any, earlier: Any = MISSING, depth: int = 0, seen: set[int] | None = None) -> Any:
+    """Returns a copy that later lines cannot change. It shares the unchanged parts of an earlier copy.
+    Of a list, a dict or an object that occurs again, it has only the first level, so cycles do not make it grow."""
+    if type(value) in _PLAIN:
         return value
     if is_same(earlier, value):
         return earlier
 
+    seen = set() if seen is None else seen
+    fields = attributes(value)
+    if fields is not None or isinstance(value, (dict, list, collections.deque)):
+        if depth > _DEEPEST:
+            return LEFT_OUT
+        depth = _DEEPEST if id(value) in seen else depth
+        seen.add(id(value))
+
+    def entries(named: dict[Any, Any], known: Any) -> dict[Any, Any]:
+        known = known if isinstance(known, dict) else {}
+        return {key: frozen(it, known.get(key, MISSING), depth + 1, seen) for key, it in named.items()}
+
     if isinstance(value, dict):
-        known = earlier if isinstance(earlier, dict) else {}
-        entries = {key: frozen(it, known.get(key, MISSING), depth + 1) for key, it in value.items()}
-        return collections.OrderedDict(entries) if isinstance(value, collections.OrderedDict) else entries
+        return collections.OrderedDict(entries(value, earlier)) if isinstance(value, collections.OrderedDict) else entries(value, earlier)
     if isinstance(value, list):
         kept = earlier if isinstance(earlier, list) and earlier == value[: len(earlier)] else []
-        return kept + [frozen(it, MISSING, depth + 1) for it in value[len(kept) :]]
-    if isinstance(value, tuple):
+        return kept + [frozen(it, MISSING, depth + 1, seen) for it in value[len(kept) :]]
+    if isinstance(value, tuple) and depth <= 2 * _DEEPEST:
         # A tuple of constants is its own copy. Python then compares it by its address, which is many times as fast.
-        items = [frozen(it, MISSING, depth + 1) for it in value]
+        items = [frozen(it, MISSING, depth + 1, seen) for it in value]
         return value if all(map(is_, items, value)) else tuple.__new__(type(value), items)
     if isinstance(value, collections.deque):
-        return collections.deque(frozen(it, MISSING, depth + 1) for it in value)
+        return collections.deque(frozen(it, MISSING, depth + 1, seen) for it in value)
     if isinstance(value, set):
         return set(value)
-    if (fields := attributes(value)) is not None:
-        return FrozenObject(type(value), frozen(fields, attributes(earlier), depth + 1))
-    return value
+    return value if fields is None else FrozenObject(type(value), entries(fields, attributes(earlier)))
 
 
 def short(value: Any, room: int = 60) -> str:
@@ -106,6 +125,8 @@ def short(value: Any, room: int = 60) -> str:
 
 
 def _written(value: Any, levels: int, most: int) -> str:
+    if value is LEFT_OUT:
+        return ".."
     if isinstance(value, enum.Enum):
         return f"{type(value).__name__}.{value.name}"
     if type(value) in (*_PLAIN, range) or isinstance(value, BaseException):

@@ -238,7 +238,9 @@ impl Lab {
         let runner = runner.map_err(|mistake| cannot_be_run(&scenario.name, &mistake.to_string()))?;
         let max_events = self.max_events(scenario);
         if max_events != scenario.plan.max_events {
-            return Ok(runner.replanned(Plan { max_events, ..scenario.plan.clone() }));
+            return Ok(runner
+                .replanned(Plan { max_events, ..scenario.plan.clone() })
+                .checking_copies(scenario.plan.seed));
         }
         Ok(runner)
     }
@@ -337,7 +339,7 @@ impl Lab {
 
     fn each_seed(&self, file: &str, seeds: Range<u64>) -> Result<Vec<String>, Box<Finding>> {
         let scenario = self.load(file, None)?;
-        let runner = self.prepare(&scenario)?;
+        let runner = self.prepare(&scenario)?.checking_copies(seeds.start);
         let grounds = Mutex::new(Grounds::new(&scenario, Purpose::TestSweep));
         let fails = |judged| {
             let fails = Purpose::TestSweep.fails(&scenario, &judged);

@@ -50,7 +50,8 @@ pub fn hunt_with_tuning(
     // If no expectation can be checked, the user should learn that soon.
     let is_pointless = checked.is_empty() && !unchecked.is_empty();
     let hunt = if is_pointless { Hunt { runs: hunt.runs.min(GENERATION), ..hunt } } else { hunt };
-    let bare = Plan { seed: 0, faults: vec![Planned::Stop(scenario.plan.until)] }.scenario(scenario);
+    let without_faults = || Plan { seed: 0, faults: vec![Planned::Stop(scenario.plan.until)] };
+    let bare = without_faults().scenario(scenario);
     let bare = bare.and_then(|bare| Ok((registry.prepare(&bare)?, bare)));
     let (bare_runner, bare) = bare.map_err(|mistake| {
         let message = format!("the hunt cannot move this scenario's faults: {mistake}");
@@ -91,6 +92,10 @@ pub fn hunt_with_tuning(
         spent: Spent::default(),
         hunted: Hunted { unchecked, ..Hunted::default() },
     };
+    // A program checks its copies only with the seed of its scenario, and such a hunt has only walks.
+    if model.down.is_some() && bare_runner.judge(bare.plan.seed).is_err() {
+        hunter.keep(hunter.confirmation.run(without_faults()));
+    }
     while hunter.goes_on() && hunter.hunted.events < most_events {
         // The scenario's own crashes know no limit of nodes.
         if model.down.is_none() && hunter.spent.seeds * WALKS_TO_SEEDS <= hunter.spent.walks {

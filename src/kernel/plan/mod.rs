@@ -22,6 +22,8 @@ use std::collections::BTreeMap;
 pub struct Plan {
     pub cluster: Cluster,
     pub seed: u64,
+    /// The one seed with which a program checks that the copies of its states behave like originals. That takes time, and changes no event.
+    pub checked_seed: Option<u64>,
     /// The time at which the run ends.
     pub until: SimTime,
     /// The time from which no rule adds a fault or a request, if the run goes on past its planned end.
@@ -58,6 +60,7 @@ impl Plan {
         Plan {
             cluster,
             seed: 0,
+            checked_seed: None,
             until: SimTime(10_000_000_000),
             calm_from: None,
             max_events: 20_000_000,

@@ -88,7 +88,8 @@ impl<N: Node> Rules<'_, N> {
     }
 
     fn clock(&self, machine: &Machine<N>) -> ClockReading {
-        self.plan.standing_clock(self.node, machine.ticks, machine.ticks_at_boot, self.tick)
+        let reading = self.plan.standing_clock(self.node, machine.ticks, machine.ticks_at_boot, self.tick);
+        ClockReading { checks_copies: true, ..reading }
     }
 }
 

@@ -159,7 +159,7 @@ pub fn erased(
     let mut names = NameCheck::new(messages.clone());
     names.only_fields = claims.is_regression_test;
     Box::new(Prepared::<Erased> {
-        plan,
+        plan: Plan { checked_seed: Some(plan.seed), ..plan },
         config,
         messages,
         quick,
@@ -445,8 +445,14 @@ impl<N: Node> Runner for Prepared<N> {
 
     fn replanned(&self, plan: Plan) -> Box<dyn Runner> {
         // The registry may have added the protocol's own words, which the plan of a scenario lacks.
-        let plan = Plan { cluster: with_words(&plan.cluster, words_of(&self.plan.cluster).clone()), ..plan };
-        Box::new(self.with_plan(plan))
+        let cluster = with_words(&plan.cluster, words_of(&self.plan.cluster).clone());
+        // A schedule is short, and often repeats what a search has found.
+        let checked_seed = plan.schedule.is_some().then_some(plan.seed);
+        Box::new(self.with_plan(Plan { cluster, checked_seed, ..plan }))
+    }
+
+    fn checking_copies(&self, seed: u64) -> Box<dyn Runner> {
+        Box::new(self.with_plan(Plan { checked_seed: Some(seed), ..self.plan.clone() }))
     }
 
     fn script(&self, seed: u64) -> Result<Script, Failure> {

@@ -83,6 +83,10 @@ pub trait Runner: Sealed + Send + Sync {
     #[doc(hidden)]
     fn noting_handlers(&self) -> Box<dyn Runner>;
 
+    /// Returns a runner whose program checks the copies of its states with this seed, in place of the scenario's own.
+    #[doc(hidden)]
+    fn checking_copies(&self, seed: u64) -> Box<dyn Runner>;
+
     /// Returns a runner for the same protocol and configuration with another plan.
     fn replanned(&self, plan: Plan) -> Box<dyn Runner>;
 

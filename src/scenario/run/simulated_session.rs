@@ -533,13 +533,19 @@ impl<N: Node> Session for Run<N> {
         start_keeping_steps(&mut world, events);
 
         // The step in which the protocol fails is kept too.
-        let _ = caught(|| {
+        let repeated = caught(|| {
             while world.events() < end && self.work.reach(world.events()) {
                 if world.step(&mut (&mut () as &mut dyn Sink<N>)).is_some() {
                     break;
                 }
             }
         });
+        // A state that has stayed in its process is copied here for the first time, and that can fail.
+        if let (Err(Failure::Panicked(pessimist_node::HandlerFailure::Program(failure))), None) =
+            (repeated, self.panic())
+        {
+            failure.raise()
+        }
         kept_steps(world)
     }
 

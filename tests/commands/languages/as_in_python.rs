@@ -8,9 +8,9 @@ fn random_programs_have_the_same_states_as_in_plain_python() {
     let folder = folder("random-steps");
     let program = write(&folder, "main.py", &read("tests/languages/random_steps.py"));
 
-    for dice in 0..8 {
+    for (dice, is_large) in (0..8).map(|dice| (dice, dice % 2 == 1)) {
         let scenario = format!(
-            r#"Scenario(title: "t", protocol: Steps(dice: {dice}), cluster: {{"replica": ["n1", "n2"]}},
+            r#"Scenario(title: "t", protocol: Steps(dice: {dice}, is_large: {is_large}), cluster: {{"replica": ["n1", "n2"]}},
             network: (delay: "100us"), faults: [(at: "90ms", do: Crash("n1"), lasting: "1ms")], until: "100ms")"#
         );
         let scenario = write(&folder, "s.ron", &scenario);

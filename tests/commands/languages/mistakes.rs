@@ -83,7 +83,6 @@ fn in_javascript() {
     const ADD: &str = "this.votes.add(voter);";
     let mistakes: &[Mistake] = &[
         (ADD, "this.votes.push(voter);", &["main.mjs failed at e3", "push is not a function", "LINE"]),
-        (ADD, "this.role = globalThis.Leader ??= {}; this.role === Leader;", &["this.role holds a constant object"]),
         (ADD, "for (;;);", &["expected an answer within 3 s"]),
         (ADD, "Math.random();", &["Math.random() differs each time", "LINE"]),
         (ADD, "Temporal.Now.instant();", &["the clock differs each time", "LINE"]),

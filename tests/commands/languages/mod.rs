@@ -10,6 +10,7 @@ mod batches;
 mod changed;
 #[cfg(unix)]
 mod compiled;
+mod copies;
 mod habits;
 #[cfg(unix)]
 mod misbehaving;

@@ -86,7 +86,7 @@ const MAX_PARTS: u64 = 1_000_000;
 
 pub fn sweep(invocation: &Invocation, sweep: &Sweep) -> Result<Exit, CliError> {
     let scenario = load_by_name(invocation, &sweep.scenario, sweep.variant.as_deref())?;
-    let runner = invocation.registry.prepare(&scenario)?;
+    let runner = invocation.registry.prepare(&scenario)?.checking_copies(sweep.seeds.start);
     let asked = Asked {
         seeds: sweep.seeds.clone(),
         part: sweep.partition.unwrap_or(Part::WHOLE),
