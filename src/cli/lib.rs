@@ -30,6 +30,7 @@ mod shell;
 mod termination;
 mod tips;
 mod unused_program;
+mod watch;
 
 pub use error::Exit;
 

@@ -79,16 +79,24 @@ pub(crate) fn badge_of(role: &'static str, term: Option<&Data>) -> Badge {
 }
 
 /// The reason why a step has no result.
-#[derive(PartialEq, Eq)]
+#[derive(Default, PartialEq, Eq)]
 pub struct Fault {
     pub text: String,
     /// The file and line of the program, if it has named them.
     pub place: Option<String>,
+    /// If the simulator has refused an effect: its position among the effects, and the words in `text` that quote it.
+    pub effect: Option<(usize, String)>,
+}
+
+impl Fault {
+    pub fn new(text: String) -> Fault {
+        Fault { text, ..Fault::default() }
+    }
 }
 
 impl Answer {
     pub fn failed(text: String) -> Answer {
-        Answer::Failed(Arc::new(Fault { text, place: None }))
+        Answer::Failed(Arc::new(Fault::new(text)))
     }
 
     /// Reads an answer. Also returns the number of values that it has copied from the question's state.
@@ -134,7 +142,7 @@ impl Reader<'_> {
         if let Some(error) = answer.get("error") {
             let text = format!("{}{}", error.text()?, printed(answer));
             let place = answer.get("at").and_then(|place| place.text().ok()).map(|place| cut(place, 200));
-            return Ok(Answer::Failed(Arc::new(Fault { text, place })));
+            return Ok(Answer::Failed(Arc::new(Fault { text, place, effect: None })));
         }
         if let Some(bound) = answer.get("choose") {
             let number = bound.count().filter(|bound| *bound > 0);
@@ -150,9 +158,19 @@ impl Reader<'_> {
         let (state, badge) = self.shared_state(answer)?;
         let listed = answer.get("do").map_or(Ok(&[][..]), Value::items)?;
         let mut effects = Vec::with_capacity(listed.len());
-        for effect in listed {
-            let in_effect = |why| format!("{why}\n  in {}", cut(&effect.to_json().to_string(), 100));
-            effects.push(self.shared_effect(effect).map_err(in_effect)?);
+        for (position, effect) in listed.iter().enumerate() {
+            match self.shared_effect(effect) {
+                Ok(effect) => effects.push(effect),
+                Err(why) => {
+                    let quote = format!("in {}", cut(&effect.to_json().to_string(), 100));
+                    let text = format!("{why}\n  {quote}{}", printed(answer));
+                    return Ok(Answer::Failed(Arc::new(Fault {
+                        text,
+                        place: None,
+                        effect: Some((position, quote)),
+                    })));
+                }
+            }
         }
         Ok(Answer::Done(Arc::new(Step { state, badge, effects })))
     }

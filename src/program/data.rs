@@ -139,7 +139,11 @@ impl Data {
 
     /// Reads a duration such as `"150ms"`, or a number of milliseconds.
     pub fn span(&self, cluster: &Cluster) -> Read<LocalSpan> {
+        let negative = || self.refuse("a duration that is not negative", cluster);
         match *self {
+            Data::Text(ref text) if text.starts_with('-') => negative(),
+            Data::Int(..0) => negative(),
+            Data::Real(bits) if f64::from_bits(bits) < 0.0 => negative(),
             Data::Text(ref text) => text.parse(),
             Data::Int(millis @ 0..) => Ok(LocalSpan((millis as u64).saturating_mul(1_000_000))),
             Data::Real(bits) if f64::from_bits(bits) >= 0.0 => Ok(LocalSpan((f64::from_bits(bits) * 1e6) as u64)),

@@ -33,6 +33,8 @@ pub struct Declaration {
     pub copy_hint: Option<String>,
     /// Whether the handler of a [live](crate::live) node waits for the answers to its requests.
     pub waits: bool,
+    /// Whether it can [mark the statements](crate::marked) of its sources.
+    pub has_marks: bool,
 }
 
 /// The values that a program gets back in the order in which it has written them. It gets the others sorted.
@@ -98,6 +100,7 @@ impl Declaration {
             has_objects: answer["objects"] == true,
             copy_hint: answer["copy_hint"].as_str().map(str::to_owned),
             waits: answer["waits"] == true,
+            has_marks: answer["marks"] == true,
         })
     }
 }

@@ -6,6 +6,7 @@
 use crate::Program;
 use crate::answer::Answer;
 use crate::library::cure;
+use crate::marked::lines_of_step;
 use crate::owned_question::OwnedQuestion;
 use crate::text::printable;
 use crate::worker::{Duty, Worker};
@@ -39,11 +40,14 @@ impl ProgramStep for AnsweredStep {
     fn inquire(&self, steps: &[KeptStep], request: &str, goes_on: &dyn Fn() -> bool) -> Result<String, NoAnswer> {
         let question = self.question.question();
         let program = &question.context.config.program;
+        let mut request: Json = serde_json::from_str(request).expect("a request is JSON");
+        if request["question"]["about"] == "lines" {
+            return lines_of_step(program, &question).map(|lines| lines.to_string()).ok_or(NoAnswer::OtherLanguage);
+        }
         require_support(program)?;
 
         // An instance that is in the middle of a question is not given back.
         let (mut worker, lease) = program.0.pool.take(Duty::Step).map_err(NoAnswer::Failed)?;
-        let mut request: Json = serde_json::from_str(request).expect("a request is JSON");
         request["modules"] = json!(MODULES);
         loop {
             let reply = worker.inquire(&request).map_err(|why| NoAnswer::Failed(printable(&why)))?;

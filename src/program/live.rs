@@ -98,7 +98,7 @@ pub fn look(history: &History) -> Result<Record, Fault> {
     let question = Question { state: None, ..history.last_step() };
     let steps = &question.context.config.program.0;
     let asked = ask(steps, Some(history), &question, Task::Look);
-    let (visit, received) = asked.map_err(|text| Fault { text, place: None })?;
+    let (visit, received) = asked.map_err(Fault::new)?;
 
     match received.answer {
         Answer::Done(step) => {
@@ -108,11 +108,9 @@ pub fn look(history: &History) -> Result<Record, Fault> {
         Answer::Failed(fault) => {
             let text =
                 format!("this step, or an earlier one, has left a state that cannot be copied:\n{}", fault.text);
-            Err(Fault { text, place: None })
+            Err(Fault::new(text))
         }
-        Answer::Choose(_) | Answer::Clock => {
-            Err(Fault { text: "expected a state, found a request".to_owned(), place: None })
-        }
+        Answer::Choose(_) | Answer::Clock => Err(Fault::new("expected a state, found a request".to_owned())),
     }
 }
 

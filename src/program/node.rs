@@ -154,9 +154,21 @@ impl Context {
     fn result(&self, question: &Question<'_>, answer: Answer) -> Arc<Step> {
         match answer {
             Answer::Done(step) => step,
-            Answer::Failed(fault) => self.fail(question, &fault),
+            Answer::Failed(fault) => self.fail(question, self.with_line(question, &fault).as_ref().unwrap_or(&fault)),
             Answer::Choose(_) | Answer::Clock => unreachable!("all requests were served"),
         }
+    }
+
+    /// Returns the fault of a refused effect with the line that has requested it, if the program names that.
+    fn with_line(&self, question: &Question<'_>, fault: &Fault) -> Option<Fault> {
+        let (position, quote) = fault.effect.as_ref()?;
+        let places = places_of(&self.config.program, question);
+        let line = places.effects.get(*position)?.first()?;
+
+        let file = places.files.iter().find(|(file, _)| *file == line.file).and_then(|(_, text)| text.as_ref().ok());
+        let code = file.and_then(|text| text.lines().nth(line.line as usize - 1)).map_or(quote.as_str(), str::trim);
+        let text = fault.text.replacen(quote, &format!("{line}  {code}"), 1);
+        Some(Fault { text, place: Some(line.to_string()), effect: None })
     }
 
     /// Ends the run, as a panic of a protocol in Rust does.
@@ -233,7 +245,7 @@ impl Node for ProgramNode {
             State::Client(client) => {
                 locate_client(ctx);
                 if let Err(text) = client.on_message(ctx, &context.config, from, &message) {
-                    context.fail(&context.question(ctx, None, input), &Fault { text, place: None });
+                    context.fail(&context.question(ctx, None, input), &Fault::new(text));
                 }
             }
         }

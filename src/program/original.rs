@@ -112,7 +112,7 @@ fn check(steps: &Steps, history: &History, step: &Step, task: Task) -> Outcome {
 fn confirm(steps: &Steps, history: &History, step: &Step) -> Outcome {
     let Ok(alone) = steps.pool.take_new() else { return Outcome::Unknown };
     match compare(steps, alone, history, step, Task::Step) {
-        Err(text) => Outcome::Differs(Arc::new(Fault { text, place: None })),
+        Err(text) => Outcome::Differs(Arc::new(Fault::new(text))),
         Ok(_) => {
             steps.checked.unconfirmed.fetch_add(1, Relaxed);
             Outcome::Unknown

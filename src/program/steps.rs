@@ -5,6 +5,7 @@ use crate::batch;
 use crate::conditions::are_both_false;
 use crate::data::Read;
 use crate::declaration::Declaration;
+use crate::marked::Marked;
 use crate::memory::{self, Memory};
 use crate::original::Checked;
 use crate::pool::{Connect, Pool};
@@ -20,6 +21,7 @@ pub struct Steps {
     pub names: Names,
     sampler: Sampler,
     pub checked: Checked,
+    pub marked: Marked,
     pub pool: Pool,
     memory: Answers,
 }
@@ -40,7 +42,16 @@ impl Steps {
         let names = Names::default();
         let (pool, declaration) = Pool::start(connect, &names)?;
         let (sampler, memory) = (Sampler::default(), Answers(Memory::new(memory::LIMIT)));
-        Ok(Steps { name: name.to_owned(), declaration, names, sampler, checked: Checked::default(), memory, pool })
+        Ok(Steps {
+            name: name.to_owned(),
+            declaration,
+            names,
+            sampler,
+            checked: Checked::default(),
+            marked: Marked::default(),
+            memory,
+            pool,
+        })
     }
 
     /// Returns the answer to a question, from memory if possible.

@@ -131,6 +131,11 @@ impl Worker {
         self.exchange_frame(declaration, names, value.as_bytes(), &[(question, None)])
     }
 
+    /// Asks a question that is no step.
+    pub fn exchange_line(&mut self, question: &Json) -> Read<Json> {
+        parse(&self.connection.exchange(&question.to_string())?)
+    }
+
     /// Sends a request of an [inquiry](crate::inquiry), and returns the reply.
     pub fn inquire(&mut self, request: &Json) -> Read<Json> {
         let answer = self.connection.exchange_bytes(&frame::inquiry(&request.to_string()))?;

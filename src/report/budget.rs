@@ -1,5 +1,6 @@
 //! Runs that were stopped because they had too many events: which part of the scenario made most of them, and what to write instead.
 
+use crate::storm::Storm;
 use pessimist_check::measures::short;
 use pessimist_kernel::{Action, NodeSelector, Plan, Rule, RuleId, StopReason, Trigger};
 use pessimist_node::{NodeId, SimSpan, SimTime, SortedMap, SortedSet};
@@ -17,6 +18,14 @@ pub fn unfinished(scenario: &Scenario, over: StopReason, end: SimTime) -> Option
 pub fn unfinished_run(scenario: &Scenario, runner: Option<&dyn Runner>, opened: &RecordedRun) -> Option<String> {
     let (over, end) = (opened.session.over(), opened.session.end());
     let why = stopped(scenario, over, end)?;
+    if let Some(storm) = Storm::find(opened.session.trace()) {
+        let after = span_words(end.since(SimTime::ZERO));
+        return Some(format!(
+            "{}: a storm of messages; the run was stopped after {after}\n{}",
+            scenario.name,
+            storm.describe()
+        ));
+    }
     let spending = Spending::from_trace(opened.session.trace(), &scenario.plan);
     let settings = runner.map_or_else(Vec::new, |runner| runner.durations());
     let source = spending.describe_source(scenario, &settings);

@@ -26,6 +26,7 @@ mod moments;
 mod page;
 pub mod proof;
 pub mod search;
+mod storm;
 pub mod story;
 
 pub use budget::{unfinished, unfinished_run};
@@ -38,6 +39,7 @@ pub use gauges::{
 pub use moments::{booted, end_of_handler};
 pub use page::{page, page_head};
 pub use proof::counterexample::{Span, Tone, TwoStates};
+pub use storm::Storm;
 pub use story::questions::{comes_up, frequency, questions};
 pub use story::setting::{introduction, own_introduction};
 pub use story::stamps::{compare_stamps, event_names, stamped_events};

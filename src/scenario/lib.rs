@@ -89,9 +89,10 @@ pub use run::model::Model;
 pub use run::needed::guess::guess_causes;
 pub use run::needed::{Effect, blame_of, count_faults_from_start, find_causes, is_matching_send};
 pub use run::outline::{Outline, Part, mix};
-pub use run::own_code::fields::Field;
+pub use run::own_code::fields::{Field, plain_name};
 pub use run::own_code::lines::{line_in, steps_of_line};
-pub use run::own_code::values::{CodeRow, LinePart, values_of_step};
+pub use run::own_code::timers::timer_history;
+pub use run::own_code::values::{CodeRow, LinePart, lines_of_step, values_of_step};
 pub use run::own_code::why_not::{Missing, WhyNotAnswer, condition_steps};
 pub use run::own_code::writes::{FieldHistory, field_history};
 pub use run::recorded_session::{

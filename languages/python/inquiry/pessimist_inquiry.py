@@ -57,6 +57,7 @@ def follow(position: int, node: object, handler: Callable[[], Any]) -> Any:
     """Calls the handler of a repeated step, and returns its result. A step that fails counts too."""
     global _trace
     assert _source
+    _source.clear_caches()
     trace = _trace = Trace(_source, node, _repetition.watch)
     try:
         return handler()

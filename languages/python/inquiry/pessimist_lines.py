@@ -19,6 +19,7 @@ from pessimist_tracing import Answering, Line, Repetition, Step, Trace
 
 _TIMERS = ["set_timer", "stop_timer"]
 _DEEPEST = 4  # levels of callers, senders and timers: our choice
+_STOPS_THAT_BLOCK = 3  # A guard blocks now if it has stopped this many last calls: our choice.
 _MOST_LINES = 8  # that an answer asks about: our choice, so that it stays near one screen
 
 
@@ -81,7 +82,11 @@ class Finding(NamedTuple):
     node: str
     visits: list[Visit]  # the calls of its function
     runs: list[int]  # the position of the step, for each time that the statement ran
-    stops: list[list[Stop]]  # the calls since then, by their guard. The guard that is nearest to the statement comes first.
+    stops: list[list[Stop]]  # the calls since then, by their guard. The one that blocks now comes first, and then the nearest ones.
+    is_down: bool
+
+    def has_run_and_lives(self) -> bool:
+        return bool(self.runs) and not self.is_down
 
 
 class Question(NamedTuple):
@@ -112,14 +117,15 @@ class WhyNot:
 
         self.ask(target, nodes, -1, 0, "")
         findings = [it for question in self.questions for it in question.findings]
-        stops = [it.stops[0][end] for it in findings if it.stops for end in (0, -1)]
+        stops = [same[end] for it in findings for same in it.stops for end in (0, -1)]
         callers = [it.runs[-1] for question in self.questions if question.link == "called" for it in question.findings if it.runs]
         yield Repetition(sorted({*callers, *(it.visit.step for it in stops)}), self.traces.__setitem__, has_values=True)
 
         rows = [row for question in self.questions for row in self.rows(question)]
 
         # If a sender or a timer has gone on, the guards of other senders say little.
-        active = [it.runs[-1] for question in self.questions[1:] for it in question.findings if it.runs and it.runs[-1] > question.since]
+        callers_that_live = [(question, it) for question in self.questions[1:] for it in question.findings if it.has_run_and_lives()]
+        active = [it for question, it in callers_that_live if it.runs[-1] > question.since]
         stopped = [it for question in self.questions[: 1 if active else None] if (it := _most_telling(question.findings))]
         fields = [it for same_rank in zip_longest(*map(self.fields, stopped)) for it in same_rank if it]
         step = stopped[0].stops[0][-1].visit.step if stopped else max((it.runs[-1] for it in findings if it.runs), default=None)
@@ -147,15 +153,17 @@ class WhyNot:
         if len(self.questions) == _MOST_LINES or any(it.target is target for it in self.questions):
             return
         findings = [self.finding(target, node, since) for node in nodes]
-        if depth > 0 and any(it.runs for it in findings):
+        has_run = depth > 0 and any(it.has_run_and_lives() for it in findings)
+        if has_run:
             findings = [it for it in findings if it.runs]
         self.questions.append(Question(target, depth, link, since, findings))
 
         # From a caller that has run, nearly every line of the program would be a cause.
-        if depth == _DEEPEST or depth > 0 and any(it.runs for it in findings):
+        if depth == _DEEPEST or has_run:
             return
-        has_guard = any(it.stops for it in findings)
-        uncalled = [it for it in findings if not it.stops and (it.runs or not has_guard)]
+        present = [it for it in findings if not it.is_down] or findings
+        has_guard = any(it.stops for it in present)
+        uncalled = [it for it in present if not it.stops and (it.runs or not has_guard)]
         if not uncalled:
             return
 
@@ -176,7 +184,12 @@ class WhyNot:
         for visit in later:
             if (guard := guards[visit.path]) is not None:
                 stops[visit.path[guard][0]].append(Stop(visit, guard))
-        return Finding(node, visits, runs, [stops[it] for it in sorted(stops, key=lambda it: -it.lineno)])
+
+        # A single stop by an earlier guard, such as that of an old message, is usually harmless.
+        by_nearness = [stops[it] for it in sorted(stops, key=lambda it: -it.lineno)]
+        last_steps = sorted(it.visit.step for same in by_nearness for it in same)[-_STOPS_THAT_BLOCK:]
+        by_nearness.sort(key=lambda same: [it.visit.step for it in same[-_STOPS_THAT_BLOCK:]] != last_steps)
+        return Finding(node, visits, runs, by_nearness, node in self.down)
 
     def callers(self, function: ast.FunctionDef) -> list[tuple[str, ast.stmt]]:
         """Returns the statements that call a function, send its message, or set or stop its timer, each with a word for that."""
@@ -266,8 +279,11 @@ class WhyNot:
         others = [other for it in group for other in it.stops[1:]]
         for guard in dict.fromkeys(it[0].visit.path[it[0].guard][0] for it in others):
             same = [stop for it in others for stop in it if stop.visit.path[stop.guard][0] is guard]
-            last = self.steps[max(it.visit.step for it in same)].event
-            yield 2, f"and {_times(len(same))} by an earlier guard, last in e{last}: {self.quote(guard)}"
+            last = max(same, key=lambda it: it.visit.step)
+            which = "an earlier" if guard.lineno < self.line_of(stops[-1]).statement.lineno else "a later"
+            yield 2, f"and {_times(len(same))} by {which} guard, last in e{self.steps[last.visit.step].event}: {self.quote(guard)}"
+            if (which == "a later" or last.visit.step > stops[-1].visit.step) and (values := operands(self.line_of(last))):
+                yield 3, f"# {values}"
 
     def guard_rows(self, stops: list[Stop]) -> Iterator[tuple[int, str]]:
         """Yields the operands of the last stop. That one is often harmless, so also those of the first, if they differ."""
@@ -298,9 +314,9 @@ class WhyNot:
 
 
 def _most_telling(findings: list[Finding]) -> Finding | None:
-    """Returns the finding with a guard that a student should look at first: a node that has run the line before, and the last stop."""
+    """Returns the finding with a guard that a student should look at first: a living node, one that has run the line, and the last stop."""
     guarded = [it for it in findings if it.stops]
-    return max(guarded, key=lambda it: (bool(it.runs), it.stops[0][-1].visit.step)) if guarded else None
+    return max(guarded, key=lambda it: (not it.is_down, bool(it.runs), it.stops[0][-1].visit.step)) if guarded else None
 
 
 def _subclasses(cls: type) -> set[str]:

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import ast
 import copy
+import functools
 import gc
 import os
 import re
@@ -23,6 +24,9 @@ _OPAQUE = (ast.Lambda, ast.ListComp, ast.SetComp, ast.DictComp, ast.GeneratorExp
 # The expressions that report their values, and the parts of the tree in which they do.
 _VALUES = (ast.Name, ast.Attribute, ast.Subscript, ast.Call, ast.BinOp, ast.UnaryOp, ast.BoolOp, ast.Compare, ast.IfExp, ast.NamedExpr)
 _OWNERS = (ast.stmt, ast.BoolOp, ast.UnaryOp, ast.Compare, ast.IfExp, ast.Call, ast.keyword)
+
+_UNWRITTEN = ("<lambda>", "__annotate__")  # functions without a `def`. From 3.14 on, Python makes the second for annotations.
+_CACHE = type(functools.cache(len))
 
 _PURE_FUNCTIONS = {"len", "min", "max", "abs", "sum", "range", "sorted", "isinstance", "any", "all", "enumerate", "zip"}
 _PURE_METHODS = {"get", "items", "keys", "values"}
@@ -43,10 +47,15 @@ class Source:
         self._places: dict[ast.AST, tuple[str, list[bytes]]] = {}  # the name and the lines of each file
         self._versions: dict[types.FunctionType, list[types.CodeType]] = {}  # without hooks, with those of statements, and with all
 
-        functions = [it for it in gc.get_objects() if isinstance(it, types.FunctionType)]
+        everything = gc.get_objects()
+        functions = [it for it in everything if isinstance(it, types.FunctionType) and it.__code__.co_name not in _UNWRITTEN]
         for path in paths:
             own = [it for it in functions if it.__code__.co_filename == path]
-            self._add(path, os.path.relpath(path, folder).replace(os.sep, "/"), own)
+            real = os.path.join(os.path.realpath(os.path.dirname(path)), os.path.basename(path))
+            self._add(path, os.path.relpath(real, folder).replace(os.sep, "/"), own)
+
+        caches: list[Any] = [it for it in everything if type(it) is _CACHE]
+        self._caches = [it for it in caches if it.__wrapped__ in self._versions]
 
         # To read a defaultdict can add a key.
         has_defaults = any("defaultdict" in (getattr(it, "id", ""), getattr(it, "attr", "")) for it in self.parts)
@@ -67,7 +76,7 @@ class Source:
 
         trees = [tree, *(_Hooks(ast.parse(text, path), first, has_values).add() for has_values in (False, True))]
         versions = [_codes_in(compile(it, path, "exec", dont_inherit=True)) for it in trees]
-        for function in (it for it in functions if it.__code__.co_name != "<lambda>"):
+        for function in functions:
             start = function.__code__.co_name, function.__code__.co_firstlineno
             if versions[0].get(start) != function.__code__:
                 raise Refusal(f"{name} has changed since this run began; start the command again")
@@ -76,6 +85,11 @@ class Source:
     def use_hooks(self, has_values: bool) -> None:
         for function, codes in self._versions.items():
             function.__code__ = codes[2 if has_values else 1]
+
+    def clear_caches(self) -> None:
+        """Lets the next step run the lines of functions with @functools.cache, whatever this process has done before."""
+        for cache in self._caches:
+            cache.cache_clear()
 
     def remove_hooks(self) -> None:
         for function, codes in self._versions.items():
@@ -113,6 +127,18 @@ class Source:
         whole = copy.copy(statement)
         vars(whole).update(decorator_list=[])
         return "el" * head.startswith("elif") + ast.unparse(whole).strip().partition("\n")[0]
+
+
+def could_change(statement: ast.stmt, attribute: str) -> bool:
+    """Returns whether a statement, without its blocks, assigns an attribute with this name or a part of it, or calls a method of it for no result."""
+
+    def leads_to_it(part: ast.AST) -> bool:
+        is_it = isinstance(part, ast.Attribute) and part.attr == attribute
+        return is_it or isinstance(part, (ast.Attribute, ast.Subscript)) and leads_to_it(part.value) or isinstance(part, ast.Call) and leads_to_it(part.func)
+
+    parts = [it for head in ast.iter_child_nodes(statement) if isinstance(head, ast.expr) for it in ast.walk(head)]
+    stores = [it for it in parts if isinstance(it, (ast.Attribute, ast.Subscript)) and not isinstance(it.ctx, ast.Load)]
+    return any(map(leads_to_it, [*stores, statement.value] if isinstance(statement, ast.Expr) else stores))
 
 
 def statements_in(outer: ast.AST, with_functions: bool = False) -> Iterator[ast.stmt]:

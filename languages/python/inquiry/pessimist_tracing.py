@@ -75,8 +75,9 @@ class Call:
         line.assigned = [f"{name} = {short(value)}" for name, value in variables.items()]
 
     def value(self, number: int, value: T) -> T:
-        # The truth of another value could call the program's code.
-        self.note(number, value, bool(value) if type(value).__module__ == "builtins" else True)
+        # The truth of another value could call the program's code, and NotImplemented has none.
+        has_truth = type(value).__module__ == "builtins" and value is not NotImplemented
+        self.note(number, value, bool(value) if has_truth else True)
         return value
 
     def test(self, number: int, value: object) -> bool:

@@ -26,4 +26,5 @@ pub mod test;
 pub mod view;
 pub mod why;
 pub mod why_pair;
+mod why_state;
 mod why_subject;

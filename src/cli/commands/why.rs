@@ -1,6 +1,7 @@
 //! `why` and `why-not`: explain what caused an event, or what is missing for an event.
 
-use super::why_subject::{Subject, why_field};
+use super::why_state::{why_field, why_state};
+use super::why_subject::Subject;
 use crate::arguments::{BinOption, LogFileOption, PromiseOption, Which};
 use crate::error::{CliError, Exit};
 use crate::files::input::{numbers_of_names, parse_moment};
@@ -25,8 +26,8 @@ const FIELDS_TO_ASK: usize = 2;
 pub struct Why {
     #[command(flatten)]
     pub which: Which,
-    /// An event, such as e131 or a name such as C.2; a property, for the event that breaks it; or a field, such as n1.log
-    /// or s2.chosen[5], for its writes [default: the event at which the run fails]
+    /// An event, such as e131 or a name such as C.2; a property, for the event that breaks it; a field, such as n1.log
+    /// or s2.chosen[5], for its writes; a timer, such as n1.election; or a node, for its state [default: the event at which the run fails]
     #[arg(value_name = "EVENT|FIELD")]
     pub event: Option<String>,
     /// Show all earlier events that could have influenced it, with repeated ones counted, not only the main steps. For a field: all writes
@@ -35,7 +36,8 @@ pub struct Why {
     /// Output format
     #[arg(long, default_value = "text")]
     pub format: WhyFormat,
-    /// A second event. Then the answer says which happened before the other, or that they are concurrent, and shows their vector clocks
+    /// A second event. Then the answer says which happened before the other, or that they are concurrent, and shows their vector clocks.
+    /// After a node: the moment of its state, such as e131 or 1.5s
     #[arg(value_name = "OTHER")]
     pub other: Option<String>,
     #[command(flatten)]
@@ -114,6 +116,7 @@ pub fn why(invocation: &Invocation, why: &Why) -> Result<Exit, CliError> {
     let id = match Subject::find(why.event.as_deref(), &prepared, &opened)? {
         Subject::Event(event) => event,
         Subject::Field(field) => return why_field(&prepared, &mut opened, &field, why),
+        Subject::Node(node) => return why_state(&prepared, &mut opened, node, why),
         Subject::Stall(lines) => return print(&lines.join("\n")).map(|()| Exit::Met),
     };
     let conclusions = conclusions(&prepared, &opened, id);

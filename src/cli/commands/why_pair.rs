@@ -40,8 +40,11 @@ pub fn why_pair(invocation: &Invocation, why: &Why, other: &str) -> Result<Exit,
     }
 
     let prepared = prepare_with_changes(invocation, &why.which)?;
-    let opened = prepared.open(Lines::None)?;
+    let mut opened = prepared.open(Lines::None)?;
     prepared.note_record(&opened);
+    if let Some(node) = why.event.as_deref().and_then(|word| super::why_subject::node_named(word, &opened)) {
+        return super::why_state::why_state(&prepared, &mut opened, node, why);
+    }
     answer(invocation, opened.session.trace(), why, other, form, &|at| prepared.command("view", &["--at", at]))
 }
 

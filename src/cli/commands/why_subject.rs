@@ -1,22 +1,19 @@
-//! The subjects of `why` besides an event's number: a failure, a property, and a field of a node.
+//! The subjects of `why` besides an event's number: a failure, a property, a node, and its fields and timers.
 
-use super::why::{Why, WhyFormat};
-use crate::error::{CliError, Exit};
+use crate::error::CliError;
 use crate::files::input::{named_event, parse_event};
-use crate::output::print;
 use crate::prepared_run::PreparedRun;
 use pessimist_check::{Property, Ruling};
-use pessimist_node::EventId;
+use pessimist_node::{EventId, NodeId};
 use pessimist_report::shown_violations;
-use pessimist_scenario::{Field, RecordedRun, field_history, is_plot, nearest};
+use pessimist_scenario::{Field, RecordedRun, is_plot, line_in, nearest};
 use pessimist_trace::hung_as_written;
-
-/// The numbers of the first and of the last writes that are listed without `--all`: our choice, so that a lesson has all of them.
-const LISTED: (usize, usize) = (15, 25);
 
 pub(super) enum Subject {
     Event(EventId),
+    /// A field or a timer.
     Field(Field),
+    Node(NodeId),
     /// The run fails although no event is wrong. The lines say where it is stuck.
     Stall(Vec<String>),
 }
@@ -26,6 +23,15 @@ impl Subject {
     pub fn find(word: Option<&str>, prepared: &PreparedRun, opened: &RecordedRun) -> Result<Subject, CliError> {
         let Some(word) = word else { return failure(prepared, opened) };
         let trace = opened.session.trace();
+        if let Some(node) = node_named(word, opened) {
+            return Ok(Subject::Node(node));
+        }
+        if line_in(word).is_some() {
+            let ask = prepared.command("why-not", &[word]);
+            return Err(CliError::usage(format!(
+                "{ACCEPTED}, found a line\nTo see how often it ran, and what stops it:\n  {ask}"
+            )));
+        }
         if word.contains('.')
             && named_event(word, trace).is_none()
             && !word.starts_with(|it: char| it.is_ascii_digit())
@@ -37,8 +43,13 @@ impl Subject {
         let names = || Property::ALL.iter().map(|property| property.name());
         match Property::ALL.iter().find(|property| property.name().eq_ignore_ascii_case(word)) {
             Some(property) => violation(*property, opened),
-            None if word.starts_with(char::is_uppercase) && !word.contains('.') => {
-                let near = nearest(word, names()).map_or(String::new(), |near| format!("; nearest: {near}"));
+            None if word.starts_with(char::is_alphabetic) && !word.contains('.') && !is_number(word) => {
+                let as_field =
+                    || trace.cluster().names().first().map(|node| format!("; a field needs its node: {node}.{word}"));
+                let near = nearest(word, names())
+                    .map(|near| format!("; nearest: {near}"))
+                    .or_else(as_field)
+                    .unwrap_or_default();
                 Err(CliError::usage(format!("{ACCEPTED}, found {word:?}{near}")))
             }
             None => parse_event(word, trace).map(Subject::Event),
@@ -46,7 +57,17 @@ impl Subject {
     }
 }
 
-const ACCEPTED: &str = "expected an event such as e131, a property, or a field such as n1.log";
+const ACCEPTED: &str = "expected an event such as e131, a property, a node, or a field such as n1.log";
+
+/// Returns the node with this name. A node that is called like an event, such as `e1`, gives way to that.
+pub(super) fn node_named(word: &str, opened: &RecordedRun) -> Option<NodeId> {
+    opened.session.trace().cluster().find(word).filter(|_| !is_number(word))
+}
+
+/// Returns whether a word is the number of an event.
+fn is_number(word: &str) -> bool {
+    word.strip_prefix('e').unwrap_or(word).parse::<u64>().is_ok()
+}
 
 /// Returns whether a word has the form of an event's name, such as `C.2`.
 fn is_stamp(word: &str) -> bool {
@@ -83,41 +104,4 @@ fn failure(prepared: &PreparedRun, opened: &RecordedRun) -> Result<Subject, CliE
         });
         CliError::usage(format!("{ACCEPTED}, because {reason}"))
     })
-}
-
-/// Prints the writes of a field.
-pub(super) fn why_field(
-    prepared: &PreparedRun,
-    opened: &mut RecordedRun,
-    field: &Field,
-    why: &Why,
-) -> Result<Exit, CliError> {
-    if !matches!(why.format, WhyFormat::Text | WhyFormat::Json) {
-        return Err(CliError::usage("the writes of a field are listed only with --format text or json"));
-    }
-    let end = opened.session.trace().ids().next_back().unwrap_or(EventId(0));
-    let history = field_history(opened.session.as_mut(), field, end).map_err(CliError::usage)?;
-    let trace = opened.session.trace();
-    if why.format == WhyFormat::Json {
-        return print(&history.as_json(trace).to_string()).map(|()| Exit::Met);
-    }
-
-    let (first, last) = if why.all { (history.writes.len(), 0) } else { LISTED };
-    let mut lines = hung_as_written("WRITES  ", &history.summary());
-    lines.extend(history.rows(trace, first, last));
-    lines.extend(history.limit().iter().flat_map(|limit| hung_as_written("NOTE  ", limit)));
-    if let Some(panic) = opened.session.panic() {
-        let note = format!("The run ends early, because the protocol's code fails at {}.", panic.event);
-        lines.extend(hung_as_written("NOTE  ", &note));
-    }
-    if history.writes.len() > first + last + 1 {
-        lines.push(format!("ALL  {}", prepared.command("why", &[&history.name, "--all"])));
-    }
-    lines.extend(
-        history
-            .writes
-            .last()
-            .map(|it| format!("AT  {}", prepared.command("view", &["--at", &it.event().to_string()]))),
-    );
-    print(&lines.join("\n")).map(|()| Exit::Met)
 }

@@ -246,6 +246,16 @@ impl PreparedRun {
         }
     }
 
+    /// Opens the whole run. If it is a storm of messages, opens its beginning, and also returns the storm.
+    #[cfg(feature = "tui")]
+    pub fn open_or_begin(&self) -> Result<(RecordedRun, Option<pessimist_report::Storm>), CliError> {
+        self.open_and_finish(Lines::None).map(|opened| (opened, None)).or_else(|error| {
+            let runner = self.runner().filter(|_| !interrupted());
+            let found = runner.and_then(|runner| pessimist_report::Storm::in_beginning(runner, &self.scenario.plan));
+            found.map(|(opened, storm)| (opened, Some(storm))).ok_or(error)
+        })
+    }
+
     pub fn open(&self, lines: Lines) -> Result<RecordedRun, CliError> {
         let mut reached = (0, SimTime::ZERO);
         let bar = Progress::open_ended();
@@ -286,7 +296,9 @@ impl PreparedRun {
             failure => CliError::from_failure(failure, &self.command("run", &[])),
         })?;
         if let Some(why) = unfinished_run(&self.scenario, Some(&**runner), &opened) {
-            return Err(CliError::wrong(why));
+            let is_storm = pessimist_report::Storm::in_beginning(&**runner, &self.scenario.plan).is_some();
+            let look = if is_storm { format!("\nLOOK  {}", self.command("view", &[])) } else { String::new() };
+            return Err(CliError::wrong(why + &look));
         }
         for (was, is) in moved_branches(&self.scenario.plan, opened.session.trace()) {
             message!("note: the branch after {was} now continues after {is}, the only event that matches");

@@ -23,7 +23,9 @@ pub struct Solution {
     pub sources: Vec<SourceText>,
     /// The files that students write, as they get them.
     pub skeletons: Vec<SourceText>,
-    pub(crate) mistakes: Vec<Mistake>,
+    /// The solution with each of its planted mistakes.
+    #[doc(hidden)]
+    pub mistakes: Vec<Mistake>,
 }
 
 impl AssignmentFolder {

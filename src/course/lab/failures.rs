@@ -11,8 +11,9 @@ use super::{FailureKind, Finding, Lab, name, places};
 use pessimist_check::{Claim, Miss, Property, Ruling, Violation, miss};
 use pessimist_explore::shrink::{Goal, Keep, Shrunk, found_boots, found_steps, goal_of, shrink};
 use pessimist_explore::{Purpose, RunFailure, Searched, failed_claim};
-use pessimist_kernel::StopReason;
+use pessimist_kernel::{Plan, StopReason};
 use pessimist_node::{EventId, Fact, FactKind, Fault, HandlerFailure, ProgramFailure, SimSpan, SimTime};
+use pessimist_report::Storm;
 use pessimist_report::diagram::Focus;
 use pessimist_scenario::{
     CheckedRun, Expectation, Failure, Panic, RecordedRun, Recovery, Scenario, Session, lacks_progress, missed_between,
@@ -212,24 +213,12 @@ impl Lab {
         let mut questions = self.field_questions(opened, claim);
         questions.extend(stall.questions);
         let session = opened.session.as_mut();
-        let stalled = self.step_of_stall(session, recovery, stall.step);
-        let start = Start { at: Some(self.opening(session, focus, stalled, until)), questions };
+        let start = Start { at: Some(self.opening(session, focus, stall.step, until)), questions };
 
         match short {
             Some(_) => Shown { short, focus: Some(focus), in_short_run: start, ..Shown::default() },
             None => Shown { focus: Some(focus), in_whole_run: start, ..Shown::default() },
         }
-    }
-
-    /// Returns the critical step if it is the student's, or else `stalled`, the step from the rows about the stall.
-    fn step_of_stall(
-        &self,
-        session: &mut dyn Session,
-        recovery: Option<Recovery>,
-        stalled: Option<EventId>,
-    ) -> Option<EventId> {
-        let critical = recovery.and_then(Recovery::step);
-        self.first_own(session, &Vec::from_iter(critical.into_iter().chain(stalled)))
     }
 
     /// Describes how a run breaks a property.
@@ -285,7 +274,7 @@ impl Lab {
         let recovery = self.recovery(scenario, seed, opened, claim);
         let StallReport { lines, step, questions } = self.stall(scenario, opened, claim, recovery);
         finding.details.extend(lines);
-        Start { at: self.step_of_stall(opened.session.as_mut(), recovery, step), questions }
+        Start { at: step, questions }
     }
 
     /// Adds the run that a failed search has found: a command that opens it, and its causes or the handlers of its steps.
@@ -468,6 +457,16 @@ impl Lab {
 
     /// Returns the finding for a run that never ends.
     fn endless(&self, called: &str, scenario: &Scenario, seed: u64, judged: &CheckedRun) -> Finding {
+        let plan = Plan { seed, ..scenario.plan.clone() };
+        let runner = self.prepare(scenario).ok().filter(|_| self.effort > 0);
+        if let Some((_, storm)) = runner.and_then(|runner| Storm::in_beginning(&*runner, &plan)) {
+            let next =
+                vec![self.command("view", &scenario.name, &format!("{called}{}", at_option(Some(storm.beginning))))];
+            let (headline, details) =
+                ("a storm of messages: the run does not end".to_owned(), vec![storm.describe()]);
+            return Finding { run: name(scenario, seed), headline, details, next, ..Finding::default() };
+        }
+
         let events = grouped(judged.events.into());
         let headline = match judged.over {
             StopReason::Standstill => "time stands still: handlers keep causing events without delay".to_owned(),
@@ -476,7 +475,7 @@ impl Lab {
         let details = vec![
             "Does a timer set itself again without a delay, or does a message cause several like it?".to_owned(),
         ];
-        let next = vec![self.command("view", &scenario.name, called)];
+        let next = vec![self.command("run", &scenario.name, called)];
         Finding { run: name(scenario, seed), headline, details, next, ..Finding::default() }
     }
 }

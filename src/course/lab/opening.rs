@@ -3,7 +3,7 @@
 use super::Lab;
 use pessimist_explain::Row;
 use pessimist_kernel::CLIENTS;
-use pessimist_node::EventId;
+use pessimist_node::{EventId, Fact, FactKind, Fault};
 use pessimist_report::diagram::Focus;
 use pessimist_scenario::Session;
 use pessimist_trace::{EventKind, Trace};
@@ -48,13 +48,27 @@ impl Lab {
         self.first_own(session, &nearby).unwrap_or(event)
     }
 
-    /// Returns the student's step among the rows about a stall. It prefers the one at which a thread has come furthest.
-    pub(super) fn own_step_among(&self, session: &mut dyn Session, rows: &[Row]) -> Option<EventId> {
-        let mut events: Vec<EventId> = rows.iter().filter_map(|row| row.event).collect();
-        events.retain(|event| !is_heartbeat(session, *event));
-
+    /// Returns the student's step at which a run stalls up to the event `last`. That is the arrival of a message that the rows call refused
+    /// or ignored, or else the critical step, or else the step in the rows at which a thread has come furthest. One that changes nothing has
+    /// ignored its input, and comes before the others.
+    pub(super) fn step_of_stall(
+        &self,
+        session: &mut dyn Session,
+        rows: &[Row],
+        critical: Option<EventId>,
+        last: EventId,
+    ) -> Option<EventId> {
         let trace = session.trace();
-        events.sort_by_key(|event| Reverse((messages_before(trace, *event), *event)));
+        let mut named: Vec<EventId> = rows.iter().filter_map(|row| row.event).collect();
+        let mut arrivals: Vec<EventId> = rows.iter().filter_map(|row| named_arrival(trace, row)).collect();
+        for events in [&mut named, &mut arrivals] {
+            events.sort_by_key(|event| Reverse((messages_before(trace, *event), *event)));
+        }
+
+        named.retain(|event| !is_heartbeat(session, *event));
+        named.sort_by_cached_key(|event| !is_ignored(session, *event));
+        let mut events = [arrivals, Vec::from_iter(critical), named].concat();
+        events.retain(|event| !is_success_before_fault(session.trace(), *event, last));
         self.first_own(session, &events)
     }
 
@@ -79,6 +93,35 @@ impl Lab {
         let mut lines = places.begins.iter().chain(&places.ran).chain(places.effects.iter().flatten());
         lines.any(|line| line.file == *main_file)
     }
+}
+
+/// Returns the arrival of a row's message, if the row names that event too.
+fn named_arrival(trace: &Trace, row: &Row) -> Option<EventId> {
+    let send = row.event.filter(|event| trace.record(*event).kind() == EventKind::Send)?;
+    let arrival = trace.end_of(send).filter(|end| trace.record(*end).kind() == EventKind::Deliver)?;
+    row.text
+        .split(|letter: char| !letter.is_alphanumeric())
+        .any(|word| word == arrival.to_string())
+        .then_some(arrival)
+}
+
+/// Returns whether an event starts a handler that neither changes the state nor has a further event.
+fn is_ignored(session: &mut dyn Session, event: EventId) -> bool {
+    let trace = session.trace();
+    let is_alone = trace.next(event).is_none_or(|next| trace.handler_of(next) != event);
+    is_alone && trace.handler_of(event) == event && session.changes(event).is_empty()
+}
+
+/// Returns whether the step of an event has reported progress, and a fault has followed up to the event `last`.
+fn is_success_before_fault(trace: &Trace, event: EventId, last: EventId) -> bool {
+    use FactKind::{Applied, BecameLeader, Committed, Decided, Delivered, Returned};
+
+    let step = trace.handler_of(event);
+    let own = successors(trace.next(step), |event| trace.next(*event)).take_while(|it| trace.handler_of(*it) == step);
+    let is_progress =
+        |fact: &Fact| [Applied, BecameLeader, Committed, Decided, Delivered, Returned].contains(&fact.kind());
+    let mut faults = trace.faults().iter().filter(|record| record.fault != Fault::Mark && !record.fault.mends());
+    own.filter_map(|event| trace.fact(event)).any(is_progress) && faults.any(|it| (event..=last).contains(&it.event))
 }
 
 pub(super) fn is_at_client(trace: &Trace, event: EventId) -> bool {

@@ -6,7 +6,7 @@ use super::short_run::at_option;
 use pessimist_check::{Claim, Miss, condition, condition_of, deciding_event, miss};
 use pessimist_condition::Condition;
 use pessimist_node::{Cluster, EventId, NodeId, SourceLine};
-use pessimist_scenario::{RecordedRun, Session, Waiting, missed_between};
+use pessimist_scenario::{Missing, RecordedRun, Session, Waiting, missed_between};
 use pessimist_trace::Tree;
 use std::sync::Arc;
 
@@ -45,9 +45,15 @@ impl Lab {
         }
 
         let lines = self.silent_lines(session, waiting, last);
-        let name = |node: NodeId| session.trace().cluster().name(node).to_owned();
         let at = (session.trace().ids().next_back() != Some(last)).then_some(last);
-        lines.into_iter().map(|(line, node)| Question::Line { line, node: node.map(name), at }).collect()
+
+        // The lines and their nodes are guesses, so each question is tried before it is suggested.
+        let answered = |(line, node): (SourceLine, Option<NodeId>)| {
+            let has_answer = |node: &Option<NodeId>| Missing::Line(line.clone(), *node).answer(session, last).is_ok();
+            let node = node.map(Some).into_iter().chain([None]).find(has_answer)?;
+            Some(Question::Line { line, node: node.map(|node| session.trace().cluster().name(node).to_owned()), at })
+        };
+        lines.into_iter().filter_map(answered).take(MOST_QUESTIONS).collect()
     }
 
     /// Returns the questions about the fields in the condition of a missed claim. Those that the deciding step has changed come first.

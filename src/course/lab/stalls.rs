@@ -92,48 +92,56 @@ impl Lab {
             lines.extend(stall_lines("repeated", &repeated.words));
         }
         let Some((waiting, last)) = waiting_for(opened, claim) else {
-            return StallReport { lines, ..StallReport::default() };
+            let step = self.first_own(opened.session.as_mut(), recovery.and_then(Recovery::step).as_slice());
+            return StallReport { lines, step, ..StallReport::default() };
         };
 
         let idle = idle_faults(opened, last);
         let answer = (self.effort > 0).then(|| Answer::for_claim(opened, claim, waiting, last)).flatten();
         let mut rows = stall_rows(opened.session.as_mut(), waiting, last, self.locator());
 
-        // The ends of threads and the calm ends know no protocol, so they give way to a reason.
+        // The ends of threads know no protocol, so they give way to a reason. The debugger can still open at one.
+        let ends = rows.clone();
         let has_reason = answer.is_some() || !idle.is_empty() && matches!(waiting, Waiting::Since(_));
         if has_reason {
             let first_end = rows.iter().position(|row| row.head == ENDS).unwrap_or(rows.len());
             rows.retain(|row| row.head != ENDS);
             rows.splice(first_end..first_end, answer.iter().flat_map(|answer| answer.rows(opened.session.trace())));
         }
-        let recovery = recovery.filter(|recovery| !has_reason || *recovery != Recovery::Never);
 
         // The timers at the end may have been set long after a fault has found none.
         rows.retain(|row| idle.is_empty() || row.head != TIMERS);
 
         lines.extend(idle);
-        let report = self.report_of_rows(opened.session.as_mut(), rows, waiting, last);
+        let (session, critical) = (opened.session.as_mut(), recovery.and_then(Recovery::step));
+        let step = self.step_of_stall(session, &[&rows[..], &ends].concat(), critical, last);
+        let report = self.report_of_rows(session, rows, waiting, last, step);
         lines.extend(report.lines);
         lines.extend(skipped_faults(scenario, opened));
-        lines.extend(recovery.map(Recovery::summary).unwrap_or_default());
+
+        // What was tried decides something only if the run is not stuck after all, or if it has found the step to open.
+        let decides =
+            |it: &Recovery| *it == Recovery::StillPossible || it.step().is_some() && it.step() == report.step;
+        lines.extend(recovery.filter(decides).map(Recovery::summary).unwrap_or_default());
         StallReport { lines, ..report }
     }
 
     /// Describes what waits at the event `last`, without a claim.
     pub(super) fn plain_stall(&self, session: &mut dyn Session, waiting: Waiting, last: EventId) -> StallReport {
         let rows = stall_rows(session, waiting, last, self.locator());
-        self.report_of_rows(session, rows, waiting, last)
+        let step = self.step_of_stall(session, &rows, None, last);
+        self.report_of_rows(session, rows, waiting, last, step)
     }
 
-    /// Chooses the step and the questions for the rows about a stall. After the ends of threads, it adds the state of that step's node.
+    /// Chooses the questions for the rows about a stall. After the ends of threads, it adds the state of the node with the opened step.
     fn report_of_rows(
         &self,
         session: &mut dyn Session,
         mut rows: Vec<Row>,
         waiting: Waiting,
         last: EventId,
+        step: Option<EventId>,
     ) -> StallReport {
-        let step = self.own_step_among(session, &rows);
         if let Some(node) = step.and_then(|step| session.trace().node(step))
             && let Some(last_end) = rows.iter().rposition(|row| row.head == ENDS)
             && let Some(state) = state_row(session, node, last)
@@ -175,7 +183,7 @@ impl Lab {
         (self.hints >= Hints::Why).then_some(places::step_place)
     }
 
-    /// Says whether the claim is met in a run that is twice as long. That is tried only if the time of the run was up.
+    /// Says so if the claim is met in a run that is twice as long. That is tried only if the time of the run was up.
     pub(super) fn with_more_time(
         &self,
         scenario: &Scenario,
@@ -194,11 +202,8 @@ impl Lab {
 
         let repeatable = Repeatable { scenario: &limited, runner: &*runner, seed };
         let until = SimTime(scenario.plan.until.0.saturating_mul(2));
-        let Some(run) = repeatable.with_later_end(until) else { return Vec::new() };
-        let text = match run.judge.verdict(claim, run.end).holds {
-            true => "the protocol is too slow for this run: with twice the time, it meets this expectation",
-            false => "with twice the time, it fails too",
-        };
-        stall_lines("time", text)
+        let is_met = repeatable.with_later_end(until).is_some_and(|run| run.judge.verdict(claim, run.end).holds);
+        let text = "the protocol is too slow for this run: with twice the time, it meets this expectation";
+        if is_met { stall_lines("time", text) } else { Vec::new() }
     }
 }

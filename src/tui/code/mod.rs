@@ -9,8 +9,8 @@ pub use statements::SourceFile;
 
 use pessimist_node::{EventId, NoAnswer, SourceLine};
 use pessimist_report::content_words;
-use pessimist_scenario::{CodeRow, LinePart, Located, Origin, Session, values_of_step};
-use pessimist_trace::{Change, EventKind};
+use pessimist_scenario::{CodeRow, LinePart, Located, Origin, Session, lines_of_step, plain_name, values_of_step};
+use pessimist_trace::{Change, EventKind, Tree};
 use std::sync::Arc;
 
 /// Returns the text of a Rust file by the compiler's name for it, or the reason why it cannot be shown.
@@ -39,6 +39,8 @@ pub struct Step {
     pub place: String,
     pub has_failed: bool,
     pub changes: Vec<Change>,
+    /// If the lines have no values: the fields that they mention, as they were before the step.
+    pub mentioned: Vec<(&'static str, Tree)>,
     pub rows: Vec<CodeRow>,
     /// The reason why the lines of a file are missing from the rows.
     pub left_out: Option<String>,
@@ -80,11 +82,18 @@ pub fn find(session: &mut dyn Session, event: EventId, read: Option<&ReadSource>
     if let Some(read) = read.filter(|_| is_rust) {
         located.places.begins = rust_handler::beginning(session, &located, read);
     }
+    if !is_rust
+        && located.places.ran.is_empty()
+        && let Ok(ran) = lines_of_step(session, &located)
+    {
+        located.places.ran = ran;
+    }
     let (files, left_out) = files_of(&located, read)?;
 
     let values = if is_rust { Err(NoAnswer::OtherLanguage) } else { values_of_step(session, &located) };
     let without_values =
         values.as_ref().err().filter(|why| **why != NoAnswer::OtherLanguage).map(ToString::to_string);
+    let has_values = is_rust || values.is_ok();
     let rows = with_file_names(values.unwrap_or_else(|_| listing(&files, &located.places, located.made_at())));
 
     let send = record.cause().filter(|_| record.kind() == EventKind::Deliver);
@@ -98,11 +107,23 @@ pub fn find(session: &mut dyn Session, event: EventId, read: Option<&ReadSource>
         place: located.describe().unwrap_or_default(),
         has_failed: located.places.fails.is_some(),
         changes: if is_first_boot { Vec::new() } else { session.changes(located.handled) },
+        mentioned: if has_values { Vec::new() } else { mentioned_fields(session, located.handled, &rows) },
         rows,
         left_out,
         without_values,
         sent: sent.and_then(|sent| sent.describe()),
     })
+}
+
+/// Returns the fields of a step's node whose names are in its code, with their values before the step.
+fn mentioned_fields(session: &mut dyn Session, step: EventId, rows: &[CodeRow]) -> Vec<(&'static str, Tree)> {
+    let words = rows.iter().flat_map(|row| row.text.split(|letter: char| !letter.is_alphanumeric() && letter != '_'));
+    let words: Vec<String> = words.map(plain_name).collect();
+
+    let before = session.trace().node(step).zip(step.0.checked_sub(1));
+    let state = before.and_then(|(node, event)| session.state(EventId(event), node));
+    let Some(Tree::Struct(_, fields)) = state.as_ref().map(Tree::content) else { return Vec::new() };
+    fields.iter().filter(|(name, _)| words.contains(&plain_name(name))).cloned().collect()
 }
 
 /// Returns the files of a step that can be shown, and the reason why another cannot. Fails if there is none, or if the file of the selected

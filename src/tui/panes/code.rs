@@ -78,6 +78,9 @@ fn about(model: &Model, scene: &Scene, step: &Step) -> Vec<(String, Tone)> {
         parts.push((format!("{}: {words}", trace.name(id)), Tone::Moving));
     }
     parts.extend(step.sent.as_ref().map(|sent| (format!("sent by {sent} (c goes there)"), Tone::Plain)));
+    let before: Vec<_> =
+        step.mentioned.iter().map(|(name, value)| format!("{name} {}", cut(&value.to_string(), VALUE))).collect();
+    parts.extend((!before.is_empty()).then(|| (format!("before: {}", before.join(BETWEEN)), Tone::Plain)));
     let changes: Vec<String> = step.changes.iter().map(|change| describe_change(change, VALUE)).collect();
     match changes.is_empty() {
         true if step.has_failed || trace.incarnation(step.handled).is_some() => {}

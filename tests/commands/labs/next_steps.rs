@@ -167,3 +167,34 @@ run(Counter)
 
     assert_has(&answer, &["the last is b, but only for term 1"]);
 }
+
+#[test]
+fn a_storm_is_named_with_its_message_and_its_beginning() {
+    needs_python!();
+    let program = COUNTER.replace("self.count += 1", "[self.send(sender, 'Add') for _ in range(2)]");
+    let folder = own_program("storm", &program, &counting("", "").replace("until:", "events: 20000, until:"));
+    let report = folder.expect(1, &["test", "lab/scenarios/it.ron"]);
+    assert_has(&report, &["a storm of messages", "Add multiplies", "first in e5", " --at e5 "]);
+}
+
+/// Plants a mistake of an assignment, and executes each command that the report suggests. The debugger needs a terminal, so `why` stands
+/// in for it: it reads the same run and the same event.
+pub(super) fn check_suggestions(assignment: &str, description: &str, sources: &[(String, String)]) {
+    let folder = Folder::with_lab(&format!("suggestions {assignment}"), assignment);
+    sources.iter().for_each(|(path, text)| folder.write(&format!("lab/{path}"), text));
+    let (_, report) = finish(&mut folder.command(&["test", "lab"]));
+
+    let commands =
+        report.lines().filter_map(|line| line.strip_prefix("NEXT").unwrap_or(line).trim().strip_prefix("pessimist "));
+    for command in commands {
+        let command = match command.strip_prefix("view ") {
+            Some(rest) if rest.contains("--at ") => format!("why {}", rest.replace("--at ", "")),
+            Some(rest) => format!("run {rest}"),
+            None => command.to_owned(),
+        };
+        let words = pessimist_program::split(&command).unwrap();
+        let (status, answer) = finish(&mut folder.command(&Vec::from_iter(words.iter().map(String::as_str))));
+        let is_answered = [0, 1, 4].contains(&status) || answer.contains("a storm of messages");
+        assert!(is_answered, "it {description}:\n{report}\n{command}\n{answer}");
+    }
+}

@@ -25,6 +25,12 @@ macro_rules! in_python {
                 fn its_mistakes_are_caught() {
                     super::super::check_some_mistakes($name);
                 }
+
+                #[test]
+                #[ignore = "slow"]
+                fn its_reports_suggest_commands_that_work() {
+                    super::super::check_some_suggestions($name, super::super::BATCH);
+                }
             }
         })*
     };
@@ -127,6 +133,21 @@ fn check_some_mistakes(name: &str) {
 
     let (language, first) = portion(batches, 1)[0];
     check(name, language, Depth::Mistakes(first));
+}
+
+/// Checks the commands that reports suggest, for this number of an assignment's mistakes. The seed chooses them.
+fn check_some_suggestions(name: &str, count: usize) {
+    let folder = AssignmentFolder::from_sources(&SOURCES, name).unwrap();
+    let mistakes = folder.solution(Language::Python).unwrap().mistakes;
+    portion(mistakes, count)
+        .iter()
+        .for_each(|it| super::next_steps::check_suggestions(name, &it.description, &it.sources));
+}
+
+#[test]
+#[ignore = "slow"]
+fn reports_suggest_commands_that_work() {
+    portion(with_code(), 2).into_iter().for_each(|name| check_some_suggestions(name, 1));
 }
 
 fn check(name: &str, language: &str, depth: Depth) {

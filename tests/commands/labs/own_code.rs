@@ -334,3 +334,103 @@ fn each_step_of_our_solutions_is_the_same_with_values() {
         }
     }
 }
+
+#[test]
+fn why_shows_a_state_a_timer_and_the_lines_that_could_write() {
+    needs_python!();
+    let methods = "
+def on_Go(self, sender, number):
+    self.count(number)
+    self.set_timer('wait', '15ms')
+    if number > 7:
+        self.large.append(number)
+def count(self, number):
+    self.last = number
+def when_wait(self):
+    pass";
+    let folder = program("inside", "self.last, self.large = 0, []", methods);
+
+    assert_has(
+        &ask(&folder, 0, "why", &["b", "22ms"]),
+        &["STATE  b at 0.021", "last: 2", "TIMER  wait, due at 0.036"],
+    );
+    assert_has(&ask(&folder, 0, "why", &["b", "26ms"]), &["it is down"]);
+    assert_has(
+        &ask(&folder, 0, "why", &["b.wait"]),
+        &["set 2 times, moved 1 time and stopped 1 time", "wait is moved to 0.036", "main.py:13", "wait fires"],
+    );
+    assert_has(&ask(&folder, 0, "why", &["b.large"]), &["main.py:15  self.large.append(number)", "why-not"]);
+    assert_has(&ask(&folder, 0, "why", &["b.Last"]), &["last: 0 -> 1  (via on_Go, main.py:12)"]);
+    assert_has(&ask(&folder, 2, "why", &["last"]), &["a.last"]);
+}
+
+#[test]
+fn a_line_in_a_cached_function_has_run_also_from_another_folder() {
+    needs_python!();
+    let methods = "
+def on_Go(self, sender, number):
+    P.double(1)
+@__import__('functools').cache
+def double(number):
+    return 2 * number";
+    let folder = program("cached", "pass", methods);
+    folder.write("runs/empty", "");
+    let answer = folder.expect(0, &["why-not", "it.ron", "main.py:15", "b", "--program", "runs/../main.py"]);
+    assert_has(&answer, &["b: ran 3 times"]);
+}
+
+#[test]
+fn a_refused_effect_names_its_line() {
+    needs_python!();
+    let methods = "def on_Go(self, sender, number):\n    print(1)\n    self.set_timer('tick', '-3ms', number=1)";
+    let story = ask(&program("negative", "pass", methods), 1, "run", &[]);
+    assert_has(&story, &["not negative", "main.py:13  self.set_timer('tick', '-3ms'"]);
+}
+
+#[test]
+#[ignore = "needs go and java"]
+fn a_step_in_go_or_java_has_the_lines_that_it_ran() {
+    let go = r#"package main
+type Later struct{}
+type P struct { Node; Count int }
+func (p *P) Boot() { p.SetTimer(Later{}, "1ms") }
+func (p *P) WhenLater(Later) {
+    if p.Count > 0 {
+        p.Count = 1
+    } else if p.Count == 0 {
+        p.add()
+    }
+}
+func (p *P) add() {
+    p.Count++
+}
+func main() { Run(&P{}) }"#;
+    let java = r#"public class Main {
+    record Later() {}
+    static class P extends Pessimist.Node { int count;
+        public void boot() { setTimer(new Later(), "1ms"); }
+        void whenLater(Later later) {
+            if (count > 0)
+                count = 1;
+            else if (count == 0)
+                add();
+        }
+        P() { super(); }
+        void add() {
+            count++;
+        }
+    }
+    public static void main(String[] arguments) { Pessimist.run(P.class); }
+}"#;
+
+    for (name, source) in [("main.go", go), ("Main.java", java)] {
+        let folder = Folder::new(&format!("own code {name}"));
+        folder.write(name, source);
+        folder.write("it.ron", SCENARIO);
+        let mut session = open(&Program::open(&folder.0.join(name)).unwrap(), &folder.0.join("it.ron"));
+
+        let located = session.locate(EventId(2)).unwrap();
+        let lines = pessimist_scenario::lines_of_step(session.as_mut(), &located).unwrap();
+        assert_eq!(Vec::from_iter(lines.iter().map(|it| it.line)), [6, 8, 9, 13], "{name}");
+    }
+}

@@ -4,6 +4,7 @@ mod go;
 mod raft;
 mod rounds;
 mod subject;
+mod watch;
 
 use crate::error::{CliError, Exit, exit_after};
 use crate::invocation::Invocation;
@@ -37,8 +38,9 @@ const NAMED: usize = 4;
                         cannot be run fails, with the reason."
 )]
 pub struct Test {
-    /// The folder that  pessimist new  has created, that of your own assignment, one with only scenarios, or a package in Go, such as a lab of MIT's 6.5840
-    #[arg(value_name = "DIR", default_value = ".")]
+    /// The folder that  pessimist new  has created, that of your own assignment, one with only scenarios, or a package in Go, such as a lab of MIT's 6.5840.
+    /// With a scenario's file, only the tests of that scenario run
+    #[arg(value_name = "DIR|FILE", default_value = ".")]
     folder: PathBuf,
     /// Run only the tests whose name or scenario contains this
     #[arg(long, value_name = "WORD")]
@@ -53,6 +55,9 @@ pub struct Test {
     /// Accept the new and changed snapshots of your own scenarios
     #[arg(long)]
     accept: bool,
+    /// Run the tests again whenever the program or a scenario changes
+    #[arg(long, conflicts_with = "accept")]
+    watch: bool,
     /// Do one job of  pessimist grade
     #[arg(long, hide = true)]
     for_grade: bool,
@@ -67,6 +72,10 @@ pub fn test(invocation: &Invocation, test: &Test) -> Result<Exit, CliError> {
     if test.for_grade {
         return serve().map(|()| Exit::Met).map_err(CliError::usage);
     }
+    if test.folder.is_file() && test.only.is_none() {
+        let (folder, scenario) = split_scenario_path(&test.folder)?;
+        return self::test(invocation, &Test { folder, only: Some(scenario), ..test.clone() });
+    }
     if let Some(word) = test.folder.to_str().filter(|word| !word.contains(['/', '\\']) && test.only.is_none())
         && !test.folder.exists()
         && is_program(Path::new("."))
@@ -77,6 +86,9 @@ pub fn test(invocation: &Invocation, test: &Test) -> Result<Exit, CliError> {
 
     let folder = &test.folder;
     let named = invocation.program.option.as_deref();
+    if test.watch && folder.is_dir() {
+        return watch::watch(folder, named);
+    }
     if named.is_none() && is_go_package(folder) {
         return go::test(invocation, test);
     }
@@ -140,6 +152,24 @@ pub fn test(invocation: &Invocation, test: &Test) -> Result<Exit, CliError> {
     ))?;
     card.add("the files", Ruling::Broken);
     Ok(exit_after(&card))
+}
+
+/// Splits the path of a scenario into the folder that has its tests, and its path in that folder.
+fn split_scenario_path(file: &Path) -> Result<(PathBuf, String), CliError> {
+    if file.extension().is_none_or(|ending| ending != "ron") {
+        let file = file.display();
+        return Err(CliError::usage(format!("expected a folder or a scenario NAME.ron, found the file {file}")));
+    }
+
+    // In the folder `scenarios` itself, a relative path does not show that.
+    let whole = std::path::absolute(file)?;
+    let is_list = |folder: &&Path| folder.file_name().is_some_and(|name| name == "scenarios" || name == "hidden");
+    let depth = whole.ancestors().position(|folder| is_list(&folder)).map_or(1, |depth| depth + 1);
+    let root = whole.ancestors().nth(depth).unwrap_or(&whole);
+
+    let scenario = whole.strip_prefix(root).unwrap_or(file).to_string_lossy().replace('\\', "/");
+    let written = file.ancestors().nth(depth).unwrap_or(root);
+    Ok((if written.as_os_str().is_empty() { ".".into() } else { written.to_owned() }, scenario))
 }
 
 /// Returns the tests of a folder that has scenarios and no program.

@@ -8,8 +8,6 @@ mod code;
 mod screen;
 #[cfg(feature = "tui")]
 mod visits;
-#[cfg(feature = "tui")]
-mod watch;
 
 use crate::arguments::{BinOption, Plain, PromiseOption, Which};
 use crate::commands::list;

@@ -2,7 +2,6 @@
 
 use super::branches::BranchRunner;
 use super::code::{with_boxes, with_code};
-use super::watch::Watched;
 use super::{View, visits};
 use crate::arguments::{Color, Which};
 use crate::catalog::{Found, Index, course, outlines};
@@ -15,11 +14,11 @@ use crate::invocation::Invocation;
 use crate::output::message;
 use crate::prepared_run::changes::prepare_with_changes;
 use crate::prepared_run::recorded::RecordedTrace;
+use crate::watch::Watched;
 use pessimist_import::vector_log::LogSession;
 use pessimist_node::EventId;
 use pessimist_report::with_variant;
 use pessimist_scenario::Session as _;
-use pessimist_trace::Lines;
 use pessimist_tui::scores::ScoreWriter;
 use pessimist_tui::{Asking, Entry, Future, Futures, Listing, Place, Run, Score, Show, Theme, browse_course};
 use std::cell::LazyCell;
@@ -76,14 +75,15 @@ pub fn view(invocation: &Invocation, view: &View) -> Result<Exit, CliError> {
     let config = config::load()?;
     let no_ask = view.no_ask || config.no_ask;
     let prepared = prepare_with_changes(invocation, &view.which)?;
-    let opened = prepared.open_and_finish(Lines::None)?;
+    let (opened, storm) = prepared.open_or_begin()?;
     let start = view.at.as_deref().map(|text| parse_moment(text, opened.session.trace())).transpose()?;
+    let start = start.or(storm.as_ref().map(|storm| storm.beginning));
     let scenario = &prepared.scenario;
     let is_simulated = prepared.log().is_none();
     let is_free = is_simulated
         && (view.watch || scenario.plan.schedule.is_none())
         && prepared.record().is_none_or(RecordedTrace::is_same);
-    let watched = if view.watch { Some(Watched::new(invocation, view)?) } else { None };
+    let watched = if view.watch { Some(Watched::new(invocation, &view.which.scenario)?) } else { None };
     let futures = BranchRunner {
         invocation: invocation.clone(),
         scenario: scenario.clone(),
@@ -109,7 +109,8 @@ pub fn view(invocation: &Invocation, view: &View) -> Result<Exit, CliError> {
         let is_listed = course().iter().any(|row| row.scenario == name && row.variant == variant);
         visits::record(&folder, &with_variant(name, variant.filter(|_| is_listed)));
     }
-    let notes = prepared.notes(&opened);
+    let mut notes = prepared.notes(&opened);
+    notes.extend(storm.map(|storm| format!("This is the beginning of a storm of messages. {}.", storm.describe())));
     let show = Future::new(scenario, opened, prepared.runner(), !no_ask).into_show(scenario);
     let show = Show {
         look: [notes, scenario.look.iter().cloned().collect()].concat().join(" "),

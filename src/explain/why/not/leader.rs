@@ -218,7 +218,11 @@ impl Asker<'_> {
         stood.shared_sort();
         let term = stood.last().map(|(term, ..)| *term);
         stood.retain(|it| Some(it.0) == term);
-        stood.iter().for_each(|&(term, since, node)| self.votes(node, term, since, absence));
+        let winners: Vec<_> =
+            stood.iter().filter(|&&(term, since, node)| self.votes(node, term, since, absence)).collect();
+        if let Some((.., winner)) = winners.into_iter().find(|it| self.silent_since(it.2).is_none()) {
+            return self.takes_declaration(*winner);
+        }
         let rivals: Vec<NodeId> = stood.iter().map(|it| it.2).filter(|node| self.is_candidate(*node)).collect();
         if let Some((term, first)) = term.zip(rivals.first()) {
             let votes = count_of(self.majority(*first), "vote");
@@ -297,7 +301,11 @@ impl Asker<'_> {
         match self.last_candidacy(node) {
             // It won that election, and its leadership has a row.
             Some((term, _)) if own.is_some_and(|own| own.term >= term) => {}
-            Some((term, since)) => self.votes(node, term, since, absence),
+            Some((term, since)) => {
+                if self.votes(node, term, since, absence) && leader.is_none() && self.silent_since(node).is_none() {
+                    return self.takes_declaration(node);
+                }
+            }
             None => absence.say(name, None, "has never been a candidate"),
         }
         if let Some(leader) = leader {

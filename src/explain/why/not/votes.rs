@@ -76,8 +76,8 @@ impl Asker<'_> {
         self.members(node).iter().filter(|voter| !is_taken(**voter)).count() >= self.majority(node)
     }
 
-    /// Adds a candidate's votes, and what happened to each request and reply.
-    pub(super) fn votes(&self, node: NodeId, term: u64, since: EventId, absence: &mut Absence) {
+    /// Adds a candidate's votes, and what happened to each request and reply. Returns whether it is a candidate that has a majority.
+    pub(super) fn votes(&self, node: NodeId, term: u64, since: EventId, absence: &mut Absence) -> bool {
         let (name, members) = (self.name(node), self.members(node));
         let said = self.run.term(node, term);
         let votes = || said.iter().flat_map(|said| &said.votes).filter(|vote| vote.0 <= self.at);
@@ -136,6 +136,12 @@ impl Asker<'_> {
             }
             absence.say(voter, Some(send), text);
         }
+        !is_over && known.len() >= self.majority(node)
+    }
+
+    /// Says what a candidate with a majority lacks.
+    pub(super) fn takes_declaration(&self, node: NodeId) -> String {
+        format!("that {} counts its votes, and declares that it leads: it has a majority.", self.name(node))
     }
 
     /// Returns the likely reason why a node refused its vote, by its facts up to the arrival of the request.

@@ -6,6 +6,7 @@ mod observer;
 mod space;
 
 pub use functions::function_called;
+pub(crate) use names::NEVER_FILLED;
 pub use names::NameCheck;
 pub use observer::Observer;
 pub use space::WithConditions;

@@ -9,6 +9,9 @@ use pessimist_kernel::{Parts, Plan};
 use pessimist_node::{Cluster, Node, SortedSet};
 use std::sync::{Arc, OnceLock};
 
+/// The end of the message for a key of a map that never has any.
+pub const NEVER_FILLED: &str = "it is empty in all of them";
+
 /// Maximum number of pairs of a state and an event that are tried for more names. Our choice: a fraction of a second.
 const MOST_TRIALS: usize = 10_000;
 
@@ -46,6 +49,9 @@ impl NameCheck {
         let Some((name, known)) = &problem.unknown else {
             return Some(format!("{}; {}", problem.message, problem.label));
         };
+        if known.is_empty() {
+            return Some(format!("{} in the states that were seen; {NEVER_FILLED}", problem.message));
+        }
         let hint = match nearest(name, known.iter().map(String::as_str)) {
             Some(near) => format!("nearest: {near}"),
             None => format!("found: {}", problem.accepted),

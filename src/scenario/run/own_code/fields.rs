@@ -2,7 +2,7 @@
 
 use crate::nearest;
 use pessimist_node::{Cluster, NodeId, SortedSet};
-use pessimist_trace::Tree;
+use pessimist_trace::{Tree, spaced};
 
 /// Maximum number of names in an error: our choice, a few lines.
 const MOST_ACCEPTED: usize = 30;
@@ -61,6 +61,10 @@ impl Field {
     /// Returns the field with its whole path. `known` has the paths of all fields that the node has had. If the first name is not at the
     /// top of the state, its only match further inside is taken.
     pub(super) fn resolved(&self, known: &SortedSet<String>, cluster: &Cluster) -> Result<Field, String> {
+        if let Some(field) = self.with_shown_names(known) {
+            return field.resolved(known, cluster);
+        }
+
         let (node, first) = (cluster.name(self.node), self.path[0].text());
         let matches: Vec<&String> = known.iter().filter(|path| path.ends_with(&format!(".{first}"))).collect();
         let outer = match matches[..] {
@@ -85,6 +89,19 @@ impl Field {
         field.require_inner_names(known, node).map(|()| field)
     }
 
+    /// Returns the field with the names that states show, if it has those of a source in Go or Java: `voted_for` for `VotedFor`.
+    fn with_shown_names(&self, known: &SortedSet<String>) -> Option<Field> {
+        let (first, names) = (self.path[0].text(), known.iter().filter_map(|path| path.rsplit('.').next()));
+        let shown = names.filter(|name| plain_name(name) == plain_name(first)).min_by_key(|name| *name != first)?;
+
+        let inner = self.path[1..].iter().map(|selector| match selector {
+            Selector::Name(name) => Selector::Name(spaced(name).replace(' ', "_")),
+            key => key.clone(),
+        });
+        let path = [Selector::Name(shown.to_owned())].into_iter().chain(inner).collect();
+        (shown != first).then_some(Field { node: self.node, path })
+    }
+
     /// Fails if a name follows a part that has fields, but never this one.
     fn require_inner_names(&self, known: &SortedSet<String>, node: &str) -> Result<(), String> {
         let mut outer = self.path[0].text().to_owned();
@@ -104,6 +121,11 @@ impl Field {
         }
         Ok(())
     }
+}
+
+/// Returns a name without the habits of its language: `votedfor` for `voted_for` and for `VotedFor`.
+pub fn plain_name(name: &str) -> String {
+    name.replace('_', "").to_lowercase()
 }
 
 /// Splits `.name` or `[key]` from the beginning of a text.

@@ -2,7 +2,8 @@
 //!
 //! | question | module | for |
 //! |---|---|---|
-//! | What were the values in this step? | `values.rs` | Python |
+//! | What were the values in this step? | `values.rs` | Python; only its lines for Go and Java |
+//! | Who set this timer? | `timers.rs` | every protocol |
 //! | Who wrote this field? | `writes.rs`, with the names of `fields.rs` | every protocol; lines for Python |
 //! | Why did this line not run? Which steps ran it? | `lines.rs` | Python |
 //! | Why is this condition false? | `why_not.rs` | every protocol |
@@ -11,6 +12,7 @@
 
 pub mod fields;
 pub mod lines;
+pub mod timers;
 pub mod values;
 pub mod why_not;
 pub mod writes;

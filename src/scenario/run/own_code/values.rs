@@ -3,7 +3,7 @@
 use super::inquire;
 use crate::run::located::Located;
 use crate::run::session::Session;
-use pessimist_node::NoAnswer;
+use pessimist_node::{NoAnswer, SourceLine};
 use pessimist_trace::plain;
 use serde::Deserialize;
 use serde_json::json;
@@ -48,4 +48,11 @@ pub fn values_of_step(session: &mut dyn Session, located: &Located) -> Result<Ve
         }
     }
     Ok(rows)
+}
+
+/// Returns the lines that a step of a program in Go or Java has run, in their order. The first question compiles the program again.
+pub fn lines_of_step(session: &mut dyn Session, located: &Located) -> Result<Vec<SourceLine>, NoAnswer> {
+    let event = located.handled.0;
+    let places: Vec<String> = inquire(session, event..event + 1, None, json!({"about": "lines"}))?;
+    Ok(places.iter().filter_map(|place| SourceLine::parse(place)).collect())
 }

@@ -3,6 +3,7 @@
 use super::fields::{Field, Selector};
 use super::lines::{line_in, names_source_file, why_not_line};
 use super::writes::field_history;
+use crate::run::formulas::NEVER_FILLED;
 use crate::run::session::Session;
 use crate::run::stalls::{Locator, add_code_and_timers};
 use pessimist_condition::{Condition, Demand, Step};
@@ -133,7 +134,11 @@ fn why_not_in_states(
     condition: &Arc<Condition>,
     at: EventId,
 ) -> Result<WhyNotAnswer, String> {
-    let mut changes = condition_steps(session, condition)?;
+    // A key that a map never gets is no mistake of the question, but its answer.
+    let mut changes = condition_steps(session, condition).or_else(|why| match why.contains(NEVER_FILLED) {
+        true => Ok(Vec::new()),
+        false => Err(why),
+    })?;
     changes.retain(|change| change.event <= at);
     let last_values = changes.last().filter(|last| last.holds != Some(true) && !last.values.is_empty()).cloned();
     changes.dedup_by_key(|change| change.holds == Some(true));

@@ -20,6 +20,8 @@ pub struct Write {
     event: u32,
     /// The place in the source, such as `main.py:20`.
     line: Option<String>,
+    /// The place of the call, if the line is in a helper.
+    caller: Option<String>,
     /// The part that has changed: the field, or something in it.
     path: String,
     old: Option<String>,
@@ -44,7 +46,16 @@ impl Write {
 
     /// Describes it on one line.
     pub fn describe(&self, trace: &Trace) -> String {
-        format!("{}{}", self.head(trace, (0, usize::from(self.line.is_some()))), plain(&self.text))
+        format!("{}{}", self.head(trace, (0, usize::from(self.line.is_some()))), self.words())
+    }
+
+    fn words(&self) -> String {
+        plain(
+            &self
+                .caller
+                .as_ref()
+                .map_or_else(|| self.text.clone(), |caller| format!("{}  (via {caller})", self.text)),
+        )
     }
 }
 
@@ -56,6 +67,8 @@ pub struct FieldHistory {
     last: Option<String>,
     /// If the field is never set, the part around it in words.
     around: Option<String>,
+    /// If only a boot has written it: the other lines that could, each with its code.
+    pub could_write: Vec<(String, String)>,
     /// The reason why only the states between steps are known; `None` if each line was followed.
     by_steps: Option<NoAnswer>,
 }
@@ -67,6 +80,7 @@ struct Found {
     last: Option<String>,
     /// The innermost part around the field that exists at the end: the length of its path, and its value or its keys.
     around: Option<(usize, String)>,
+    could_write: Vec<(String, String)>,
 }
 
 /// Returns the writes of a field up to the event `end`. The error says why the run has no such field.
@@ -82,7 +96,7 @@ pub fn field_history(session: &mut dyn Session, field: &Field, end: EventId) -> 
 
     let path: Vec<&str> = field.path.iter().map(Selector::text).collect();
     let question = json!({"about": "writes", "name": field.path_text(), "path": path});
-    let (Found { mut writes, mut last, around }, by_steps) =
+    let (Found { mut writes, mut last, around, could_write }, by_steps) =
         match inquire(session, 0..end.0 + 1, Some(field.node), question) {
             Ok(found) => (found, None),
             Err(why) => (compare_states(session, &field, end), Some(why)),
@@ -92,7 +106,16 @@ pub fn field_history(session: &mut dyn Session, field: &Field, end: EventId) -> 
         |crash: &&EventId| writes.iter().rfind(|write| write.event < crash.0).is_some_and(|write| write.is_set);
     let loss = |crash: &EventId| {
         let text = format!("{node} crashes, and loses it from memory; what is on its disk stays");
-        Write { event: crash.0, line: None, path: field.path_text(), old: None, new: None, text, is_set: false }
+        Write {
+            event: crash.0,
+            line: None,
+            caller: None,
+            path: field.path_text(),
+            old: None,
+            new: None,
+            text,
+            is_set: false,
+        }
     };
     let losses: Vec<Write> = crashes.iter().filter(|crash| **crash <= end).filter(was_set).map(loss).collect();
     writes.extend(losses);
@@ -106,7 +129,7 @@ pub fn field_history(session: &mut dyn Session, field: &Field, end: EventId) -> 
         let outer = Field { node: field.node, path: field.path.iter().take(length.max(1)).cloned().collect() };
         format!("At the end, {node}.{} has {value}", outer.path_text())
     });
-    Ok(FieldHistory { around, name: format!("{node}.{}", field.path_text()), writes, last, by_steps })
+    Ok(FieldHistory { around, name: format!("{node}.{}", field.path_text()), writes, last, could_write, by_steps })
 }
 
 /// Returns the paths of the fields that a node has had, and the events at which it has lost its state.
@@ -146,6 +169,7 @@ fn compare_states(session: &mut dyn Session, field: &Field, end: EventId) -> Fou
             writes.push(Write {
                 event: event.0,
                 line: None,
+                caller: None,
                 path: change.path,
                 old: change.before,
                 new: change.after,
@@ -154,7 +178,12 @@ fn compare_states(session: &mut dyn Session, field: &Field, end: EventId) -> Fou
             });
         }
     });
-    Found { writes, last: watch.value().map(|value| cut(&value.to_string(), VALUE, "..")), around: None }
+    Found {
+        writes,
+        last: watch.value().map(|value| cut(&value.to_string(), VALUE, "..")),
+        around: None,
+        could_write: Vec::new(),
+    }
 }
 
 fn describe(Change { path, before, after }: &Change) -> String {
@@ -206,7 +235,7 @@ impl FieldHistory {
                     count_of(hidden.len(), if first > 0 { "more write" } else { "earlier write" })
                 ));
             }
-            rows.extend(hung_as_written(&format!("  {}", write.head(trace, widths)), &plain(&write.text)));
+            rows.extend(hung_as_written(&format!("  {}", write.head(trace, widths)), &write.words()));
         }
         rows
     }
@@ -215,7 +244,7 @@ impl FieldHistory {
     pub fn as_json(&self, trace: &Trace) -> Json {
         let write = |it: &Write| {
             let time = trace.record(it.event()).time().0;
-            json!({"event": it.event, "time": time, "line": it.line, "path": it.path, "old": it.old, "new": it.new, "words": it.text})
+            json!({"event": it.event, "time": time, "line": it.line, "caller": it.caller, "path": it.path, "old": it.old, "new": it.new, "words": it.text})
         };
         json!({"field": self.name, "by_lines": self.by_steps.is_none(), "writes": self.writes.iter().map(write).collect::<Json>()})
     }

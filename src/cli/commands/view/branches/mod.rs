@@ -2,11 +2,11 @@
 mod kept;
 
 use super::View;
-use super::watch::Watched;
 use crate::error::CliError;
 use crate::invocation::Invocation;
 use crate::prepared_run::PreparedRun;
 use crate::prepared_run::changes::prepare_with_changes;
+use crate::watch::Watched;
 use kept::{CHANGE, KeptBranch};
 use pessimist_report::unfinished_run;
 use pessimist_scenario::{BRANCH_HEADING, RecordedRun, Scenario, Work};
@@ -138,7 +138,7 @@ impl Futures for BranchRunner<'_> {
         if !watched.has_changed() {
             return None;
         }
-        if let Ok(now) = Watched::new(&self.invocation, self.view) {
+        if let Ok(now) = Watched::new(&self.invocation, &self.view.which.scenario) {
             watched.add(now);
         }
         Some(self.reload().map_err(error_text).and_then(|()| self.running(&[])))

@@ -1,9 +1,5 @@
-//! The files that `view --watch` follows: the scenario, and the code of the user's program.
+//! The files that `--watch` follows: scenarios, and the code of the user's program.
 
-use super::View;
-use crate::commands::sweep::files_of;
-use crate::error::CliError;
-use crate::invocation::Invocation;
 use crate::program::Time;
 use std::path::{Path, PathBuf};
 
@@ -11,8 +7,10 @@ use std::path::{Path, PathBuf};
 pub struct Watched(Vec<(PathBuf, Option<Time>)>);
 
 impl Watched {
-    pub fn new(invocation: &Invocation, view: &View) -> Result<Self, CliError> {
-        let name = &view.which.scenario;
+    /// Watches the scenario with this name, and the program.
+    #[cfg(feature = "tui")]
+    pub fn new(invocation: &crate::invocation::Invocation, name: &str) -> Result<Self, crate::error::CliError> {
+        use crate::{commands::sweep::files_of, error::CliError};
         let mut files = invocation.program.named.as_deref().map(files_of).unwrap_or_default().code;
         files.extend(Some(PathBuf::from(name)).filter(|path| path.is_file()));
         if files.is_empty() {
@@ -21,7 +19,11 @@ impl Watched {
                 invocation.printer.command(&["help", "scenario"])
             )));
         }
-        Ok(Watched(files.iter().map(|path| (path.clone(), written(path))).collect()))
+        Ok(Watched::from_files(files))
+    }
+
+    pub fn from_files(files: Vec<PathBuf>) -> Self {
+        Watched(files.iter().map(|path| (path.clone(), written(path))).collect())
     }
 
     /// Returns whether a file has changed since the last call.
