@@ -24,7 +24,7 @@ function passThemeOn(frame) {
   const blocks = [...document.querySelectorAll('main pre code.language-console')];
   const first = blocks.find(block => heading?.compareDocumentPosition(block) & Node.DOCUMENT_POSITION_FOLLOWING);
   const command = /^\$ pessimist run ([a-z\d/-]+(?: --variant [a-z\d-]+)?)\n/.exec(first?.textContent ?? '');
-  if (!command || document.title.includes('print')) return;
+  if (!command || location.pathname.endsWith('/print.html')) return;
   const frame = document.createElement('iframe');
   const film = command[1].replace(/[^a-z\d]+/g, '-');
   Object.assign(frame, { src: `${path_to_root}../film.html#${film}`, title: 'The run, to be played', loading: 'lazy', className: 'film' });

@@ -27,7 +27,7 @@ async function loadOtherNames() {
   }));
 }
 
-/** Returns the chapters that teach a topic, those of the core first. @param {string} query @param {Row[]} rows */
+/** Returns the chapters that teach a topic, first those with exactly this name, and then those of the core. @param {string} query @param {Row[]} rows */
 function chaptersOn(query, rows) {
   const wanted = stems(query);
   const chapters = [...document.querySelectorAll('#mdbook-sidebar .chapter a:not([href^="#"])')];
@@ -41,9 +41,10 @@ function chaptersOn(query, rows) {
     .filter(row => row.names.some(name => stems(name) === wanted))
     .map(row => ({ ...row, title: titleOf(row.link) }));
 
-  const found = [...byTitle, ...byName].filter(({ title }, index, all) => all.findIndex(other => other.title === title) === index);
+  const found = [...byName, ...byTitle].filter(({ title }, index, all) => all.findIndex(other => other.title === title) === index);
   const isCore = (/** @type {{ title: string }} */ { title }) => Number(/^\d+\. /.test(title));
-  return found.sort((one, other) => isCore(other) - isCore(one)).slice(0, MOST_CHAPTERS);
+  const rank = (/** @type {{ title: string, names: string[] }} */ chapter) => 2 * Math.sign(chapter.names.length) + isCore(chapter);
+  return found.sort((one, other) => rank(other) - rank(one)).slice(0, MOST_CHAPTERS);
 }
 
 /** @param {Row & { title: string }} chapter */

@@ -25,6 +25,12 @@ function courseRows() {
   });
 }
 
+/** Returns the chapter of the book that begins with each scenario, such as `order/vector-clocks`. */
+function chaptersByScenario() {
+  const rows = read('../src/cli/catalog/book.tsv').trim().split(/\r?\n/).filter(line => !line.startsWith('#')).map(line => line.split('\t'));
+  return Object.fromEntries(rows.filter(([, , , chapter]) => chapter !== '-').map(([name, , , chapter]) => [name, chapter]).reverse());
+}
+
 /** Writes a file, and creates its folder first. @param {string} file @param {string} text */
 function write(file, text) {
   mkdirSync(dirname(file), { recursive: true });
@@ -113,6 +119,7 @@ async function complete(folder, wasm) {
   const titles = new Map(scenarios.map(({ name, title }) => [name, title]));
   const catalog = {
     scenarios: rows.filter(row => titles.has(row.name)).map(row => [fileOf(row), row.lesson ?? titles.get(row.name), row.heading]),
+    chapters: chaptersByScenario(),
     texts,
     recorded: recordings.map(fileOf),
     bytes: Object.fromEntries(packed.map(name => [name, statSync(join(folder, name)).size])),

@@ -283,6 +283,11 @@ pub fn interrupted() -> bool {
     INTERRUPTED.load(Ordering::Relaxed)
 }
 
+/// Like [`interrupted`], but later work runs again, because it reports what the interrupted work has found. A second Ctrl-C still ends the process.
+pub fn take_interruption() -> bool {
+    INTERRUPTED.swap(false, Ordering::Relaxed)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -2,6 +2,9 @@
 
 use std::ops::Range;
 
+/// Maximum number of names that an error lists: our choice, a few lines.
+const MOST_ACCEPTED: usize = 60;
+
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Problem {
     /// The description: one clause, without a full stop.
@@ -37,7 +40,13 @@ impl Problem {
         known: impl IntoIterator<Item = impl Into<String>>,
     ) -> Box<Self> {
         let known: Vec<String> = known.into_iter().map(Into::into).collect();
-        let mut problem = Problem::new(format!("no {what} is called {name:?}"), span).accepted(known.join(" "));
+        let more = if known.len() > MOST_ACCEPTED {
+            format!(" and {} more", known.len() - MOST_ACCEPTED)
+        } else {
+            String::new()
+        };
+        let accepted = known[..known.len().min(MOST_ACCEPTED)].join(" ") + &more;
+        let mut problem = Problem::new(format!("no {what} is called {name:?}"), span).accepted(accepted);
         problem.unknown = Some((name.to_owned(), known));
         problem
     }

@@ -56,7 +56,7 @@ pub use grading::evidence::{ClassEvidence, Evidence, REPLAYS, replay_files, repl
 pub use grading::formats::{CanvasImport, MoodleImport, csv_of_texts, gradescope_refusal};
 pub use grading::gradebook::{add_doubts, add_unmarked};
 pub use grading::lateness::describe_deadline;
-pub use grading::origins::copied_scenarios;
+pub use grading::origins::{changed_scenarios, copied_scenarios};
 pub use grading::partial::PartialMarks;
 pub use grading::parts::{Graded, WholeGrading, is_grading_part, is_in_part, merge_grading};
 pub use grading::privacy::{create_private_files, default_work_folder, keep_private};

@@ -142,7 +142,14 @@ impl Message {
     }
 }
 
-/// Converts a value for the checks. Numbers that are no `i64`, booleans and objects become their [`canonical`] text.
+/// Returns whether a string is the JSON of a value that becomes a text.
+fn is_like_other_value(text: &str) -> bool {
+    let is_text = !text.starts_with(['n', '[']) && text.parse::<i64>().is_err();
+    is_text && serde_json::from_str::<&RawValue>(text).is_ok()
+}
+
+/// Converts a value for the checks. Numbers that are no `i64`, booleans and objects become their [`canonical`] text. A string that could be such a
+/// text keeps its quotes, so that both stay apart.
 pub fn datum(value: &RawValue) -> Datum {
     /// Maximum depth of lists that are converted, so that the stack cannot overflow.
     const DEPTH: u8 = 16;
@@ -150,7 +157,10 @@ pub fn datum(value: &RawValue) -> Datum {
         let text = value.get();
         let converted = match text.as_bytes().first() {
             Some(b'n') => Some(Datum::Absent),
-            Some(b'"') => serde_json::from_str::<String>(text).ok().map(|text| Datum::Text(text.into())),
+            Some(b'"') => serde_json::from_str::<String>(text)
+                .ok()
+                .filter(|text| !is_like_other_value(text))
+                .map(|text| Datum::Text(text.into())),
             Some(b'[') if depth > 0 => serde_json::from_str::<Vec<&RawValue>>(text)
                 .ok()
                 .map(|items| Datum::List(items.iter().map(|item| convert(item, depth - 1)).collect())),

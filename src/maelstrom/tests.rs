@@ -52,6 +52,10 @@ fn a_body_reaches_its_receiver_as_it_was_printed() {
         Message::from_line(format!("{{\"src\":\"n0\",\"dest\":\"n1\",\"body\":{body}}}\r\n").as_bytes()).unwrap();
     assert_eq!(message.line(7), format!("{{\"id\":7,\"src\":\"n0\",\"dest\":\"n1\",\"body\":{body}}}\n"));
     assert_eq!(datum(message.fields()["big"]), Datum::Text("340282366920938463463374607431768211455".into()));
+    for number in ["7", "340282366920938463463374607431768211455", "1.5", "true"] {
+        let [bare, quoted] = [number.to_owned(), format!("{number:?}")].map(serde_json::value::RawValue::from_string);
+        assert_ne!(datum(&bare.unwrap()), datum(&quoted.unwrap()), "{number}");
+    }
     let cluster = Cluster::new([("node", vec!["n0"])]).unwrap();
     let shown = |body| tree_of(&Message::new("n0", "n1", &body), &cluster).to_string();
     assert_eq!(shown(json!({"type": "vote", "msg_id": 1, "term": null})), "vote {term: none, msg_id: 1}");

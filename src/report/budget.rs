@@ -4,9 +4,12 @@ use crate::storm::Storm;
 use pessimist_check::measures::short;
 use pessimist_kernel::{Action, NodeSelector, Plan, Rule, RuleId, StopReason, Trigger};
 use pessimist_node::{NodeId, SimSpan, SimTime, SortedMap, SortedSet};
-use pessimist_scenario::{RecordedRun, Runner, Scenario, workload_entry};
+use pessimist_scenario::{RecordedRun, Runner, Scenario, is_maelstrom, workload_entry};
 use pessimist_trace::{EventKind, OperationRecord, Trace, cut, grouped, long_span};
 use std::mem::discriminant;
+
+/// A program for Maelstrom that needs to wake up more often than this does not wait at all. Our choice.
+const BUSY_GAP: SimSpan = SimSpan(1_000_000);
 
 /// Returns the reason why a run was stopped before its end, and what to do about it. Returns `None` if the run reached its end.
 pub fn unfinished(scenario: &Scenario, over: StopReason, end: SimTime) -> Option<String> {
@@ -27,6 +30,14 @@ pub fn unfinished_run(scenario: &Scenario, runner: Option<&dyn Runner>, opened: 
         ));
     }
     let spending = Spending::from_trace(opened.session.trace(), &scenario.plan);
+    if is_maelstrom(scenario)
+        && spending.most.0 == Source::Timer("Wake")
+        && spending.gap.is_some_and(|gap| gap < BUSY_GAP)
+    {
+        return Some(format!(
+            "{why}\na node is busy all the time: look for a loop that retries or polls without waiting"
+        ));
+    }
     let settings = runner.map_or_else(Vec::new, |runner| runner.durations());
     let source = spending.describe_source(scenario, &settings);
     let advice = match over {

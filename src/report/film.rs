@@ -67,7 +67,7 @@ pub struct Film {
     intro: Option<String>,
     look: Option<String>,
     seed: u64,
-    /// The command that opens the run, if a name and a seed do not describe it: for a program, or the log of a service.
+    /// The command that opens the run, with all its options. The live page has none, because it offers its run as a file.
     #[serde(skip_serializing_if = "Option::is_none")]
     command: Option<String>,
     digest: Option<String>,

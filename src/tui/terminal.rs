@@ -13,8 +13,8 @@ use crate::model::mode::Mode;
 use crossterm::clipboard::CopyToClipboard;
 use crossterm::cursor::Show;
 use crossterm::event::{
-    DisableBracketedPaste, DisableMouseCapture, EnableBracketedPaste, EnableMouseCapture, Event, MouseButton,
-    MouseEvent, MouseEventKind,
+    DisableBracketedPaste, DisableMouseCapture, EnableBracketedPaste, EnableMouseCapture, Event, KeyCode, KeyEvent,
+    KeyModifiers, MouseButton, MouseEvent, MouseEventKind,
 };
 use crossterm::terminal::{Clear, ClearType};
 use crossterm::{event, execute};
@@ -85,6 +85,8 @@ impl Guard {
             hook(panic);
         }));
         pessimist_scenario::hush_protocol_panics();
+        // A terminal without a second screen still shows its earlier output.
+        execute!(io::stdout(), Clear(ClearType::All))?;
         capture_input()?;
         Ok(guard)
     }
@@ -242,6 +244,11 @@ fn suspend(_: &mut Guard) -> io::Result<()> {
 fn take(program: &mut dyn Program, event: &Event) {
     let context = program.context();
     let actions = match event {
+        // Esc and the next key can arrive in one read, which looks like Alt. No key has a meaning with Alt.
+        Event::Key(key) if key.modifiers - KeyModifiers::SHIFT == KeyModifiers::ALT && cfg!(unix) => {
+            take(program, &Event::Key(KeyCode::Esc.into()));
+            return take(program, &Event::Key(KeyEvent { modifiers: key.modifiers - KeyModifiers::ALT, ..*key }));
+        }
         Event::Key(key) => Vec::from_iter(input::action(context, *key)),
         Event::Paste(text) => input::pasted(context, text),
         Event::Mouse(mouse) => Vec::from_iter(pointed(context, *mouse)),

@@ -41,7 +41,7 @@ async function trySolvedChallenge() {
   await until('the solution', () => inside('#challenge').dataset.state === 'won');
   button('Edit').click();
   all('[data-tries]').at(-1).click();
-  const [, failures] = await until('the failing seeds', () => /✕ (\d+) of 200 seeds/.exec(inside('#seeds').textContent));
+  const [, failures] = await until('the failing seeds', () => /✕ 200 seeds.* (\d+) not/.exec(inside('#seeds').textContent));
   const saved = await saveRun();
 
   await untilNextRun(() => inside('#seeds button').click());

@@ -103,6 +103,7 @@ function restore(selector, label) {
   expectTrue(`the version ${label}`, option && visible(selector));
   option.selected = true;
   inside(selector).dispatchEvent(new Event('change'));
+  inside(`${selector} + button`).click();
 }
 
 /** Presses a button, and returns the file that it offers as a download. @param {string} label */

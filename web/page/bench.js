@@ -1,7 +1,7 @@
 // Connects the editors of the live page to their draft: that of the visitor's protocol, or that of a lesson's scenario.
 //
 // The editors can show other texts than the draft's: those of a link, or of an earlier entry of the history. An edit of these never just
-// overwrites the draft. An edit of a link's code is kept beside it, and any other edit keeps the draft as an earlier version.
+// overwrites the draft. An edit of a link is kept beside it, and any other edit keeps the draft as an earlier version.
 /* global $, field, Draft, PROGRAM, Pane, SCENARIO_FILE, differ, drawDraft, followOtherTabs */
 /* exported Bench, panes, ownProtocol */
 'use strict';
@@ -18,8 +18,8 @@ const filesOf = ({ code, text }) => ({ [SCENARIO_FILE]: text, ...(code === null 
 class Bench {
   /** @type {Draft | null} */
   draft = null;
-  /** Whether the editors have the code of a link, and whether the visitor has allowed it to run. */
-  #origin = { isOwn: true, isAllowed: true };
+  /** Whether the editors have the visitor's own texts and not a link's, and whether their code may run. */
+  origin = { isOwn: true, isAllowed: true };
   /** @type {Files} The files in the editors before the next edit. */
   #shown = {};
   /** @type {Files} The files of the draft, as this tab has last seen them. */
@@ -33,7 +33,7 @@ class Bench {
     followOtherTabs(() => this.#follow());
   }
 
-  /** Returns the texts of a draft, or `null` if the visitor has not begun it. @param {Draft} draft @returns {Texts | null} */
+  /** Returns the texts of a draft, or `null` if the visitor has not begun it. @param {{ files: Files }} draft @returns {Texts | null} */
   static textsOf({ files }) {
     return SCENARIO_FILE in files ? { code: files[PROGRAM] ?? null, text: files[SCENARIO_FILE] } : null;
   }
@@ -45,7 +45,7 @@ class Bench {
 
   /** Puts texts into the editors. Their edits go to this draft. @param {Draft} draft @param {Texts} texts */
   open(draft, texts, origin = { isOwn: true, isAllowed: true }) {
-    [this.draft, this.#origin] = [draft, origin];
+    [this.draft, this.origin] = [draft, { isOwn: origin.isOwn, isAllowed: origin.isAllowed }];
     this.show(texts);
   }
 
@@ -55,17 +55,18 @@ class Bench {
     this.#draw();
   }
 
-  /** Lets edits of a link's code be stored. Before that, an earlier version could run code that the visitor has never allowed. */
+  /** Notes that the code of a link may run, also for an edit of it that is stored. */
   allow() {
-    this.#origin = { ...this.#origin, isAllowed: true };
+    this.origin = { ...this.origin, isAllowed: true };
+    if (this.draft?.stored.earlier.some(version => !differ(version.changed, this.#shown))) this.draft.keepAside(this.#shown, this.#shown, true);
   }
 
   #onEdit() {
     const [{ draft }, files] = [this, filesOf(this.texts)];
     if (!draft) return;
 
-    if (!this.#origin.isOwn) {
-      if (this.#origin.isAllowed) draft.keepAside(this.#shown, files);
+    if (!this.origin.isOwn) {
+      draft.keepAside(this.#shown, files, this.origin.isAllowed);
     } else if (differ(this.#shown, draft.files)) {
       draft.replace(files, 'editing another text');
     } else {
@@ -78,7 +79,7 @@ class Bench {
   #follow() {
     if (!this.draft) return;
     const texts = Bench.textsOf(this.draft);
-    if (!texts || !this.#origin.isOwn || !differ(this.#seen, this.draft.files)) return this.#draw();
+    if (!texts || !this.origin.isOwn || !differ(this.#seen, this.draft.files)) return this.#draw();
 
     this.show(texts);
     this.#events.followed();
@@ -89,8 +90,9 @@ class Bench {
     if (!draft) return;
     [this.#shown, this.#seen] = [filesOf(this.texts), draft.files];
 
-    drawDraft(draft, this.#shown, field(draft === ownProtocol ? 'restore-protocol' : 'restore'), () => {
-      this.open(draft, Bench.textsOf(draft) ?? this.texts);
+    drawDraft(draft, this.#shown, field(draft === ownProtocol ? 'restore-protocol' : 'restore'), unallowed => {
+      if (unallowed) this.open(draft, Bench.textsOf({ files: unallowed }) ?? this.texts, { isOwn: false, isAllowed: false });
+      else this.open(draft, Bench.textsOf(draft) ?? this.texts);
       this.#events.restored();
     });
   }

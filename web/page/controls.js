@@ -1,6 +1,6 @@
 // Connects the buttons and fields of the page to its state in `live.js`, and opens the page.
 /* global $, field, Bench, CATALOG, PROGRAM, SCENARIO_FILE, complain, downloadText, drawBesides, drawQrCode, lessonOf, listScenarios, messageOf,
-   openEditor, ownProtocol, page, panes, saveFile, trySeeds, variantIn, wishFor */
+   openEditor, ownProtocol, page, panes, saveFile, trySeeds, typedSeed, variantIn, wishFor */
 'use strict';
 
 /** The time between two addresses of a run that plays, in milliseconds. */
@@ -42,8 +42,17 @@ async function undoChanges() {
   await page.vary(isBuiltIn ? { name, text: null, variant: variantIn(text, wish.variant) } : {});
 }
 
+const downloadExample = async () => ({ code: await downloadText('example.mjs'), text: await downloadText('example.ron') });
+
+/** Puts the example into the editors. The visitor's protocol stays among the earlier versions. */
+async function showExample() {
+  const { code, text } = await downloadExample();
+  ownProtocol.replace({ [PROGRAM]: code, [SCENARIO_FILE]: text }, 'the example');
+  await writeProtocol();
+}
+
 async function writeProtocol() {
-  const texts = Bench.textsOf(ownProtocol) ?? { code: await downloadText('example.mjs'), text: await downloadText('example.ron') };
+  const texts = Bench.textsOf(ownProtocol) ?? await downloadExample();
   page.openCode({ ...wishFor(SCENARIO_FILE), ...texts, isAllowed: true, isOwn: true }, { plays: true }, 'push');
   panes.code.focus(1);
 }
@@ -80,7 +89,7 @@ function connectNavigation() {
     page.want({ ...wishFor(name), variant });
   };
   $('variant').onchange = () => page.vary({ variant: field('variant').value || null });
-  $('seed').onchange = () => page.vary({ seed: Math.min(Math.abs(Math.trunc(+field('seed').value)) || 0, 1e15 - 1) });
+  $('seed').onchange = () => page.vary({ seed: typedSeed() });
   $('another').onclick = () => page.vary({ seed: (page.stage.shown?.branch.film.seed ?? page.wish?.seed ?? 0) + 1 }, { plays: true });
   $('share').onclick = async () => shareLink(await page.link());
   $('more').onclick = () => openMenu($('more').ariaExpanded !== 'true');
@@ -118,6 +127,7 @@ function connectEditor() {
     page.runEdited();
   };
   $('editor').onkeydown = event => { if (event.key === 'Enter' && (event.ctrlKey || event.metaKey)) page.runEdited(); };
+  $('example').onclick = () => showExample().catch(complainOf);
   $('undo').onclick = () => undoChanges().catch(complainOf);
   $('save').onclick = $('save-scenario').onclick = saveScenario;
   $('save-code').onclick = () => saveFile(PROGRAM, panes.code.text);

@@ -45,6 +45,8 @@ declare const formatsLibrary: typeof import('../libraries/formats.mjs');
 declare const CATALOG: {
   /** The list of the course: `NAME` or `NAME.VARIANT`, its title, and its heading. */
   scenarios: [string, string, string][];
+  /** The chapter of the book that begins with a scenario, by that scenario's name. */
+  chapters: Record<string, string>;
   /** The files in `scenarios/`, without `.ron`. */
   texts: string[];
   /** The files in `runs/`, without `.json`. */

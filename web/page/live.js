@@ -16,6 +16,7 @@
  * @typedef {object} EntryState What an entry of the history knows besides its address. A link cannot set it.
  * @property {boolean} [isOwn]
  * @property {boolean} [isAllowed]
+ * @property {boolean} [isLinked] Whether the editor has the text of another's link.
  * @property {boolean} [isAhead] Whether the draft has an edit that the address lacks.
  */
 
@@ -250,11 +251,14 @@ class Page {
   /** Fills the editor for the run that is about to be shown. Within a lesson, only the history replaces the visitor's text. @param {Branch} branch */
   #openLesson({ wish, text }) {
     const draft = new Draft(`scenario ${lessonOf(wish)}`);
-    const isSameLesson = draft.key === this.bench.draft?.key;
+    const isSameLesson = draft.key === this.bench.draft?.key && (this.bench.origin.isOwn || wish.text !== null);
     if (isSameLesson && (!this.#isFollowing || text === this.stage.shown?.branch.text)) return;
 
-    const showsDraft = (this.#isFollowing && history.state?.isAhead) || (!isSameLesson && wish.text === null);
-    this.bench.open(draft, (showsDraft && Bench.textsOf(draft)) || { code: null, text });
+    // The text of a friend's link never takes the place of the visitor's own.
+    const own = Bench.textsOf(draft);
+    const isLinked = this.#isFollowing && wish.text !== null && own !== null && own.text !== text && (history.state?.isLinked ?? true);
+    const showsDraft = !isLinked && ((this.#isFollowing && history.state?.isAhead) || (!isSameLesson && wish.text === null));
+    this.bench.open(draft, (showsDraft && own) || { code: null, text }, { isOwn: !isLinked, isAllowed: true });
   }
 
   #showStart() {
@@ -282,7 +286,7 @@ class Page {
 
     this.#draw();
     this.remember(entry);
-    complain();
+    complain(this.stage.shown?.branch.failure ?? '');
     drawOutcome(this.stage.shown?.branch.film);
     forgetSeeds(this.stage.shown?.branch);
   }
@@ -296,11 +300,11 @@ class Page {
     if (this.bench.texts.code !== null) this.#typingTimer = setTimeout(() => this.runEdited(position), TYPING_PAUSE);
   }
 
-  /** Runs an earlier version. If the editor had the code of a link, it now has the visitor's own. */
+  /** Runs an earlier version. If the editor had the code of a link, it now has the visitor's own, unless that has never been allowed to run. */
   #onRestore() {
     if (!this.wish) return;
     const wish = this.#edited(this.wish);
-    if (wish.code === null) this.want(wish); else this.openCode({ ...wish, isOwn: true, isAllowed: true }, { plays: true }, 'push');
+    if (wish.code === null) this.want(wish); else this.openCode({ ...wish, ...this.bench.origin }, { plays: true }, 'push');
   }
 
   /** @param {Step | null} step */
@@ -336,7 +340,7 @@ class Page {
     const { code, text } = this.bench.texts;
     const hasEdit = code === wish.code && text === (wish.text ?? this.stage.shown?.branch.text);
     /** @type {EntryState} */
-    const state = { isOwn: wish.isOwn, isAllowed: wish.isAllowed, isAhead: !hasEdit };
+    const state = { isOwn: wish.isOwn, isAllowed: wish.isAllowed, isLinked: !this.bench.origin.isOwn, isAhead: !hasEdit };
 
     if (isPushed) {
       // The edit goes on in the new entry.

@@ -14,6 +14,7 @@
  * @property {string[]} deeds
  * @property {number} done The time of the fault that was injected by this request.
  * @property {string | null} failure The error with which the code has ended the run.
+ * @property {boolean} hasIdleDeed Whether an injected fault never happens, as the loss of a message that this run does not send.
  * @property {boolean} isScheduled Whether the scenario prescribes each step, so that no fault can be injected.
  * @property {string | null} later A later end of the run, if more time would add events.
  * @property {number} effects The number of effects on the outside world.
@@ -30,7 +31,9 @@ const KEPT_RUNS = 8;
 /** @param {Wish} wish @param {string} text The scenario. @param {[number, number, string]} [now] The run, the time and the fault to inject. */
 function runRequest(wish, text, now) {
   const { name, seed, variant, folder, deeds } = wish;
-  return { ask: 'run', name, text, seed, variant, program: codeOf(wish)?.name, shows_failure: Boolean(folder), deeds: deeds.map(({ entry }) => entry), now };
+  // An error while typing leaves the last run in view. With a chosen seed, the visitor wants to see that run.
+  const showsFailure = Boolean(folder) || (wish.code !== null && seed !== null);
+  return { ask: 'run', name, text, seed, variant, program: codeOf(wish)?.name, shows_failure: showsFailure, deeds: deeds.map(({ entry }) => entry), now };
 }
 
 /** Returns the file with the recording of a run, if there is one. @param {Wish} wish */
@@ -47,7 +50,7 @@ const isScenarioError = error => error instanceof Error && error.cause === REFUS
 class Runs {
   /** @type {Branch[]} The original comes first. */
   branches = [];
-  /** @type {string | null} The reason why the injected faults of the wish were left out. */
+  /** @type {string | null} The reason why injected faults of the wish are missing. */
   misfit = null;
   #wish;
   /** @type {Start} */
@@ -109,10 +112,14 @@ class Runs {
   async count(branch, request) {
     const counter = new Simulator(this.#start);
     const task = { doing: 'Running many seeds ..', cancel: () => counter.stop(STOPPED) };
-    counter.onCounted = (done, seeds) => { task.doing = `Running seed ${done + 1} of ${seeds} ..`; };
+    let seed = '';
+    counter.onCounted = (done, seeds) => { [seed, task.doing] = [`Seed ${done}: `, `Running seed ${done + 1} of ${seeds} ..`]; };
     this.#counters.add(counter);
     try {
       return await awaited(task, counter.ask(runRequest(branch.wish, branch.text)).then(({ run }) => counter.ask({ ...request, run })));
+    } catch (error) {
+      if (error instanceof Error && error.message !== STOPPED) error.message = seed + error.message;
+      throw error;
     } finally {
       counter.stop(STOPPED);
       this.#counters.delete(counter);
@@ -122,7 +129,9 @@ class Runs {
   /** An edit can remove the node or the time of an injected fault. Then the original run is the only one. @param {Branch} original */
   async #addBranchOfWish(original) {
     try {
-      this.branches.push({ ...await this.#make(this.#wish), from: original });
+      const branch = { ...await this.#make(this.#wish), from: original };
+      this.branches.push(branch);
+      if (branch.hasIdleDeed) this.misfit = 'A fault by hand does not fit this run, and never happens in it.';
     } catch (error) {
       if (!isScenarioError(error)) throw error;
       // The rest of the message quotes a text that the visitor has not written.

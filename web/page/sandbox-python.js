@@ -44,14 +44,16 @@ async function startPython(files) {
     },
     set 0(_) {},
   };
-  /** @type {<T>(work: () => T) => T} */
-  const limited = work => {
-    deadline = performance.now() + INTERRUPT_AFTER;
+  /** @type {<T>(work: () => T, milliseconds?: number) => T} */
+  const limited = (work, milliseconds = INTERRUPT_AFTER) => {
+    deadline = performance.now() + milliseconds;
     return work();
   };
   const start = pyodideFrom(files);
   const interpreters = await Promise.all(['0', '1'].map(start));
   const loaders = interpreters.map(python => {
+    // The time for the modules that the library needs does not count for the student's code.
+    python.runPython('import ast, collections, contextlib, dataclasses, enum, json, pickle, random, re, typing');
     const load = python.runPython('import functools, pyodide.ffi, sandbox_python\nfunctools.partial(sandbox_python.load, convert=pyodide.ffi.to_js)');
     python.setInterruptBuffer(signal);
     return load;
@@ -72,7 +74,7 @@ async function startPython(files) {
   return {
     version: interpreters[0].runPython('import sys\nsys.version.split()[0]'),
     load(folder, repeatsSteps) {
-      const answer = limited(() => loaders[Number(repeatsSteps)](JSON.stringify(folder)));
+      const answer = limited(() => loaders[Number(repeatsSteps)](JSON.stringify(folder)), 3 * INTERRUPT_AFTER);
       return (question, isFrame) => limited(() => answer(question, isFrame));
     },
     scriptHost: () => host ??= startHost(),

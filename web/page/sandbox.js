@@ -22,6 +22,9 @@ const SANDBOX_POLICY = "default-src 'none'; script-src 'unsafe-inline' 'unsafe-e
 /** Maximum time for one step of the code, and for a sign of life from the frame: our choice. Ticks are counted, so sleep does not count. */
 const [STEP_SECONDS, PYTHON_STEP_SECONDS, SILENT_SECONDS, TICKS_PER_SECOND] = [2, 5, 5, 4];
 
+/** The start of the sandbox, and that of code in Python, may take this many times as long, because a machine can be slow. Our choice. */
+const [SANDBOX_START, PYTHON_START] = [12, 3];
+
 /** The frame for one language. It compiles the simulator once, and starts a worker for each version of the code. */
 class Sandbox {
   /** @type {Promise<HTMLIFrameElement> | null} */
@@ -137,7 +140,7 @@ class SandboxedWorker {
     this.#timer = setInterval(() => {
       if (this.#open === 0) return;
       this.#port.postMessage('progress');
-      if (++this.#silent <= SILENT_SECONDS * TICKS_PER_SECOND) return;
+      if (++this.#silent <= SILENT_SECONDS * TICKS_PER_SECOND * (this.#progress > 0 ? 1 : SANDBOX_START)) return;
       this.#owner.discardFrame();
       this.#owner.receive({
         stopped: `${this.#code.name} was stopped, because its sandbox does not answer. Does a loop fill the memory? Ctrl+Enter tries again.\n`
@@ -149,7 +152,7 @@ class SandboxedWorker {
   /** @param {{ progress: number, handler: string | null, counted?: [number, number] }} report */
   #onProgress({ progress, handler, counted }) {
     const { name, code, folder } = this.#code;
-    const seconds = folder ? PYTHON_STEP_SECONDS : STEP_SECONDS;
+    const seconds = folder ? PYTHON_STEP_SECONDS * (handler === '' ? PYTHON_START : 1) : STEP_SECONDS;
     if (counted) this.#owner.receive({ counted });
     this.#stuck = handler !== null && progress === this.#progress ? this.#stuck + 1 : 0;
     [this.#silent, this.#progress] = [0, progress];

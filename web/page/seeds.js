@@ -1,7 +1,15 @@
 // Shows the verdicts of the run in an editor, and tries its scenario with many seeds.
-/* global $, create, STOPPED, complain, messageOf, notify, varied */
-/* exported drawOutcome, trySeeds, forgetSeeds */
+/* global $, field, create, STOPPED, complain, messageOf, notify, varied */
+/* exported drawOutcome, trySeeds, typedSeed, forgetSeeds */
 'use strict';
+
+/**
+ * @typedef {object} Swept The simulator's answer to the request `seeds`, in the words of `pessimist sweep`.
+ * @property {'held' | 'broken' | 'unjudged' | 'note'} how With `note`, the scenario requires nothing.
+ * @property {string} counts
+ * @property {string[]} notes
+ * @property {[number, string][]} failures
+ */
 
 /** The number of seeds that are tried, and the maximum number of failing ones that get a button. */
 const [SEEDS, OFFERED_SEEDS] = [200, 8];
@@ -11,6 +19,9 @@ const VERDICT_SIGNS = { broken: '✕', unjudged: 'Not judged:', note: 'Note:' };
 
 /** @type {Branch | null} The run whose code and scenario were tried. */
 let triedBranch = null;
+
+/** Returns the seed that is nearest to the text in its field. */
+const typedSeed = () => Math.min(Math.abs(Math.trunc(+field('seed').value)) || 0, 1e15 - 1);
 
 /** Shows the verdicts, so that the author of a protocol need not wait for the end of the film. @param {LiveFilm} [film] */
 function drawOutcome(film) {
@@ -34,14 +45,12 @@ async function trySeeds({ runs, branch }, watch) {
   triedBranch = branch;
   const faults = branch.wish.deeds.length ? ' with your faults by hand' : '';
   try {
-    /** @type {[number, string][]} */
-    const failures = await runs.count({ ...branch, wish: varied(branch.wish, {}) }, { ask: 'seeds', seeds: SEEDS });
+    /** @type {Swept} */
+    const { how, counts, notes, failures } = await runs.count({ ...branch, wish: varied(branch.wish, {}) }, { ask: 'seeds', seeds: SEEDS });
     if (branch !== triedBranch) return;
     const buttons = failures.slice(0, OFFERED_SEEDS).map(([seed, why]) => create('button', { type: 'button', title: why, onclick: () => watch(Number(seed)) }, String(seed)));
-    const verdict = `✕ ${failures.length} of ${SEEDS} seeds ${failures.length === 1 ? 'fails' : 'fail'}${faults}.`;
-    $('seeds').replaceChildren(...failures.length
-      ? [create('span', { className: 'broken' }, verdict), ' Watch seed ', ...buttons]
-      : [`✓ The seeds 0 to ${SEEDS - 1} meet the scenario's expectations${faults}. Other seeds may still fail.`]);
+    const verdict = create('span', { className: how === 'broken' ? how : '' }, `${VERDICT_SIGNS[how] ?? '✓'} ${SEEDS} seeds${faults}: ${counts}.`);
+    $('seeds').replaceChildren(verdict, ...notes.map(note => ` ${note}.`), ...buttons.length ? [' Watch seed '] : [], ...buttons);
   } catch (error) {
     (messageOf(error) === STOPPED ? notify : complain)(messageOf(error));
   }

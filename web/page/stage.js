@@ -134,7 +134,8 @@ class Stage {
   /** Changes the run at a time, and plays the new branch. @param {number} time @param {string} change @param {string} label */
   #act(time, change, label) {
     return this.#attempt(async ({ runs, branch, player }) => {
-      const injected = await runs.inject(branch, time, change, label);
+      // The challenge allows one crash, so a second one is a new attempt.
+      const injected = await runs.inject(isChallenge(branch.wish) ? runs.branches[0] : branch, time, change, label);
       if (runs !== this.shown?.runs) return;
       this.showBranch(injected, injected.done);
       // At the end, playing would start the run again.

@@ -67,6 +67,8 @@ function drawControls(wish, shown) {
   const variants = shown?.variants ?? [];
   $('variants').hidden = variants.length === 0;
   $('variant').replaceChildren(new Option('as written', ''), ...variants.map(variant => new Option(variant, variant, false, variant === shown?.film.variant)));
+  const chapter = CATALOG.chapters[name];
+  Object.assign($('chapter'), { hidden: !chapter, href: `book/${chapter}.html` });
   const scene = LECTURE.findIndex(link => link.hash === `#s=${name}`);
   const next = scene < 0 ? undefined : LECTURE[scene + 1];
   $('next').hidden = !next;

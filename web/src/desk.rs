@@ -7,13 +7,14 @@ use pessimist::node::{EventId, Fact, SimSpan, SimTime};
 use pessimist::scenario::{Registry, Runner, Scenario};
 use pessimist_check::Ruling;
 use pessimist_explore::experiments::later_end;
-use pessimist_explore::{Conclusion, Grounds, NoVerdict, Purpose, Repeatable, RunOutcome, Scorecard, Vigilance};
+use pessimist_explore::sweep::{Trouble, sweep_in_order};
+use pessimist_explore::{Conclusion, Repeatable};
 #[cfg(feature = "programs")]
 use pessimist_program::Program;
 use pessimist_report::comes_up;
 use pessimist_report::diagram::Drawing;
 use pessimist_report::{Film, Filmed, unfinished_run};
-use pessimist_scenario::{BRANCH_HEADING, without_outdated_texts};
+use pessimist_scenario::{BRANCH_HEADING, is_plot, without_outdated_texts};
 use pessimist_scenario::{RecordedRun, Session};
 use pessimist_trace::{Digest, Lines, MOST_DRAWN};
 use pessimist_trace::{Tree, event_text};
@@ -48,15 +49,21 @@ enum Question {
     Judge { run: usize, question: usize },
     /// Draws the space-time diagram of a run.
     Diagram { run: usize },
-    /// Runs the scenario of a run with the seeds from 0 on, and returns those that fail.
+    /// Runs the scenario of a run with the seeds from 0 on, and returns what `sweep` says.
     Seeds { run: usize, seeds: u32 },
     /// Returns the line of code of the last step at or before a time, in microseconds.
     Step { run: usize, time: u64 },
     /// Returns the state of a node at a time, a line for each field.
     State { run: usize, node: usize, time: u64 },
-    /// Takes the files of a student's folder, and returns its tests. `python` is the version of the worker's interpreter.
+    /// Takes the files of a student's folder, and returns its tests. `python` is the version of the worker's interpreter, and
+    /// `given` has the files as the assignment has them.
     #[cfg(feature = "programs")]
-    Folder { files: pessimist_course::FilesInMemory, python: String },
+    Folder {
+        files: pessimist_course::FilesInMemory,
+        python: String,
+        #[serde(default)]
+        given: Vec<(String, String)>,
+    },
     /// Runs one of these tests. A failure gets a short story only if `is_explained`.
     #[cfg(feature = "programs")]
     Test { program: String, number: usize, is_explained: bool, accepts: bool },
@@ -153,7 +160,7 @@ impl Desk {
             }
             Question::Seeds { run, seeds } => {
                 let Run { scenario, runner, .. } = self.at(run)?;
-                failing_seeds(scenario, runner.as_ref(), seeds)
+                swept(scenario, runner.as_ref(), seeds)
             }
             Question::Step { run, time } => {
                 Ok(last_step(self.at(run)?.opened.session.as_mut(), SimTime(time * 1000 + 999)).unwrap_or_default())
@@ -176,7 +183,9 @@ impl Desk {
                 self.folder.as_ref().ok_or("there is no folder")?.prove(&registry, number, with_hint).map(Value::from)
             }
             #[cfg(feature = "programs")]
-            Question::Folder { files, python } => Ok(self.folder.insert(Folder::open(files)?).outline(&python)),
+            Question::Folder { files, python, given } => {
+                Ok(self.folder.insert(Folder::open(files)?).outline(&python, &given))
+            }
             #[cfg(feature = "programs")]
             Question::Test { program, number, is_explained, accepts } => {
                 let program = self.program(&program)?.clone();
@@ -227,6 +236,7 @@ impl Desk {
         }
         let length = SimSpan(scenario.plan.until.0);
         let mut heading = String::new();
+        let given_labels: Vec<_> = scenario.plan.rules.iter().map(|rule| rule.label.clone()).collect();
         if !deeds.is_empty() {
             let changes: Vec<String> = deeds.iter().flat_map(|deed| deed.lines()).map(str::to_owned).collect();
             scenario = scenario.with_faults(&changes).map_err(|mistake| mistake.render(false))?;
@@ -256,7 +266,10 @@ impl Desk {
             from: SimTime::ZERO,
         });
         let effects = opened.session.trace().facts().filter(|(.., fact)| matches!(fact, Fact::Effect { .. })).count();
+        let mut by_hand = scenario.plan.rules.iter().zip(0..).filter(|(rule, _)| !given_labels.contains(&rule.label));
+        let has_idle_deed = by_hand.any(|(_, id)| opened.session.applied(id) == 0);
         let answer = json!({
+            "hasIdleDeed": has_idle_deed,
             "run": self.runs.len(),
             "film": film,
             "text": wanted.text,
@@ -292,45 +305,23 @@ fn last_step(session: &mut dyn Session, time: SimTime) -> Option<Value> {
     })
 }
 
-/// Returns each failing seed with its reason. If none fails, but some have no verdict or none has tested an expectation, returns an error.
-fn failing_seeds(scenario: &Scenario, runner: &dyn Runner, seeds: u32) -> Result<Value, String> {
-    let mut failures = Vec::new();
-    let mut card = Scorecard::default();
-    let mut grounds = Grounds::new(scenario, Purpose::Sweep);
+/// Returns the result of a sweep: see `Swept` in `web/page/seeds.js`.
+fn swept(scenario: &Scenario, runner: &dyn Runner, seeds: u32) -> Result<Value, String> {
+    let runner = &*runner.checking_copies(0);
+    let swept = sweep_in_order(scenario, runner, 0..seeds.into(), &|seed| counted(seed as u32, seeds));
+    let swept = swept.map_err(|trouble| match trouble {
+        Trouble::Failed(failure) => failure.to_string(),
+        Trouble::Endless(..) | Trouble::Unwritten(_) => "a run would never end".to_owned(),
+    })?;
 
-    for seed in 0..seeds {
-        counted(seed, seeds);
-        let mut run = match runner.judge(seed.into()) {
-            Ok(run) => run,
-            Err(failure) => {
-                failures.push(json!([seed, failure.to_string()]));
-                card.add("a seed", Ruling::Broken);
-                continue;
-            }
-        };
-
-        let vigilance = Vigilance::for_seed(seed.into(), 0);
-        let outcome = Repeatable { scenario, runner, seed: seed.into() }.finish(&mut run, &[], vigilance);
-        grounds.add(scenario, &run);
-
-        let ruling = match outcome {
-            // One seed may give an expectation nothing to judge. `grounds` notices if all do.
-            RunOutcome::Held | RunOutcome::NotJudged(NoVerdict::NothingToJudge(_)) => Ruling::Held,
-            RunOutcome::NotJudged(NoVerdict::NothingChecked) => continue,
-            RunOutcome::NotJudged(_) => Ruling::Undecided,
-            RunOutcome::Broken(_) => {
-                failures.push(json!([seed, outcome.describe(scenario, &run)]));
-                Ruling::Broken
-            }
-        };
-        card.add(&format!("seed {seed}"), ruling);
-    }
-
-    for index in grounds.unjudged() {
-        card.add(&scenario.expect[index].text, Ruling::NothingToJudge);
-    }
-    match card.conclude() {
-        Conclusion::Held | Conclusion::Broken => Ok(failures.into()),
-        Conclusion::NotJudged(summary) => Err(format!("The {seeds} seeds give no verdict: {summary}.")),
-    }
+    let is_required = scenario.expect.iter().any(|it| !is_plot(scenario, &it.claim));
+    let (how, lack) = match swept.scorecard().conclude() {
+        Conclusion::Broken => ("broken", None),
+        Conclusion::NotJudged(why) => ("unjudged", Some(format!("Not judged: {why}"))),
+        Conclusion::Held => (if is_required { "held" } else { "note" }, None),
+    };
+    let checked = format!("Checked: {}", swept.checked((scenario, runner), 0));
+    let notes: Vec<String> = lack.into_iter().chain([checked]).chain(swept.planned_failures()).collect();
+    let failures: Vec<_> = swept.failed().chain(swept.stopped()).map(|it| (it.seed, &it.what)).collect();
+    Ok(json!({ "how": how, "counts": swept.counts(), "notes": notes, "failures": failures }))
 }

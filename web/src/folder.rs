@@ -4,7 +4,7 @@ use pessimist::scenario::{Registry, Scenario};
 use pessimist_condition::Condition;
 use pessimist_course::{
     Command, FilesInMemory, Finding, PROGRAM_CONDITIONS, PublicTest, Settings, Tested, Tester, assignment_tests,
-    copied_scenarios, version_record, with_files_in_memory,
+    changed_scenarios, copied_scenarios, version_record, with_files_in_memory,
 };
 use pessimist_explore::proof::{Prover, Verdict};
 use pessimist_program::{Program, locked};
@@ -39,14 +39,15 @@ impl Folder {
 
     /// Returns the names of the tests, the places for which grading would refuse the program, the notes of `pessimist test`, and the
     /// record that it writes if the program starts with this version of Python.
-    pub fn outline(&mut self, python: &str) -> Value {
+    pub fn outline(&mut self, python: &str, given: &[(String, String)]) -> Value {
         let tester = self.tester(Arc::new(|_, _, _| String::new()), false);
         let (root, tests) = (Path::new(ROOT), &self.tests);
         let names: Vec<&String> = tests.iter().map(|test| &test.name).collect();
 
         with_files_in_memory(&mut self.files, || {
             let refusals = tester.refusals(None);
-            let notes = [copied_scenarios(root, tests), tester.unneeded_code(None)].concat();
+            let notes =
+                [changed_scenarios(root, given), copied_scenarios(root, tests), tester.unneeded_code(None)].concat();
             let record = version_record(root, python).filter(|_| refusals.is_empty());
             json!({ "tests": names, "refusals": refusals, "notes": notes, "record": record })
         })

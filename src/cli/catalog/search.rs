@@ -58,6 +58,7 @@ struct Document {
     name: &'static str,
     variants: Vec<&'static str>,
     passages: Vec<Passage>,
+    is_core: bool,
 }
 
 struct Passage {
@@ -123,6 +124,10 @@ fn ranked<'a>(documents: impl Iterator<Item = &'a Document>, text: &str) -> Vec<
     let mut found = Vec::new();
     for (index, document) in documents.enumerate() {
         let (variant, score) = if text == document.name { (None, u32::MAX) } else { document.best_run(&query) };
+        let names_it = |it: &Passage| it.place == Place::ChapterTitle && query.compare(&it.words) >= Match::Phrase;
+        // The core lesson on a topic comes before the further ones, however often these use its words.
+        let is_first = document.is_core && document.passages.iter().any(names_it);
+        let score = if is_first { score.saturating_add(u32::MAX / 2) } else { score };
         found.extend((score > 0).then_some(Found { index, variant, score }));
     }
 
@@ -136,7 +141,7 @@ fn ranked<'a>(documents: impl Iterator<Item = &'a Document>, text: &str) -> Vec<
 
 impl Document {
     fn from_title(name: &'static str, title: &str) -> Document {
-        let mut document = Document { name, variants: Vec::new(), passages: Vec::new() };
+        let mut document = Document { name, variants: Vec::new(), passages: Vec::new(), is_core: false };
         document.add(None, Place::Title, name);
         document.add(None, Place::Title, title);
         document
@@ -144,6 +149,8 @@ impl Document {
 
     fn from_scenario(outline: &Outline, rows: &[Row], texts: &Texts) -> Document {
         let mut document = Document::from_title(outline.name, &outline.title);
+        document.is_core =
+            super::course::course().iter().any(|row| row.scenario == outline.name && row.lesson.is_some());
         document.add(None, Place::Title, outline.protocol);
         document.add(None, Place::Topic, &outline.look);
 

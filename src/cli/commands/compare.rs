@@ -395,7 +395,11 @@ fn longer_command(invocation: &Invocation, compare: &Compare, needed_end: Option
 
 /// Returns the command that writes this comparison to a file in another format.
 fn file_command(invocation: &Invocation, compare: &Compare, format: &str) -> String {
-    same_command(invocation, compare, &["--format", format, "--out", &format!("compare.{format}")])
+    same_command(
+        invocation,
+        compare,
+        &["--format", format, "--out", &crate::files::sink::free_name("compare", format)],
+    )
 }
 
 /// Returns the command for this comparison, with `more` options.

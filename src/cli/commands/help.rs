@@ -104,8 +104,15 @@ fn only_property(words: &str) -> Option<&'static str> {
     Some(only)
 }
 
+/// Prints the help of a command. It is no error if the reader has stopped, as `head` does.
+fn print_help(command: &mut clap::Command) -> std::io::Result<()> {
+    command
+        .print_help()
+        .or_else(|error| if error.kind() == std::io::ErrorKind::BrokenPipe { Ok(()) } else { Err(error) })
+}
+
 pub fn overview() -> Result<Exit, CliError> {
-    arguments::grammar().print_help()?;
+    print_help(&mut arguments::grammar())?;
     Ok(Exit::Met)
 }
 
@@ -171,7 +178,7 @@ pub fn help(invocation: &Invocation, topic: &str) -> Result<Exit, CliError> {
     // This gives each command its whole name for the line of usage.
     cli.build();
     if let Some(command) = cli.find_subcommand_mut(topic) {
-        command.print_help()?;
+        print_help(command)?;
         return Ok(Exit::Met);
     }
 

@@ -6,12 +6,22 @@ use crate::files::input::parse_moment;
 use crate::output::print;
 use crate::prepared_run::PreparedRun;
 use pessimist_node::{EventId, NodeId};
-use pessimist_scenario::{Field, RecordedRun, field_history, timer_history};
+use pessimist_scenario::{Field, RecordedRun, Session, field_history, timer_history};
 use pessimist_trace::{Tree, hung_as_written, plain};
 use serde_json::json;
 
 /// The numbers of the first and of the last writes that are listed without `--all`: our choice, so that a lesson has all of them.
 const LISTED: (usize, usize) = (15, 25);
+
+/// Returns the lines of a note, if the run ends with an error in the protocol's code.
+fn early_end(session: &dyn Session) -> Vec<String> {
+    let Some(panic) = session.panic() else { return Vec::new() };
+    let note = format!(
+        "The run ends early, because the protocol's code fails at {}. The node keeps its state from before that step.",
+        panic.event
+    );
+    hung_as_written("NOTE  ", &note)
+}
 
 /// Prints the state and the timers of a node, at the moment that follows its name or else at the end.
 pub(super) fn why_state(
@@ -58,6 +68,7 @@ pub(super) fn why_state(
     for (timer, due) in timers {
         lines.push(plain(&format!("TIMER  {timer}{}", due.map_or(String::new(), |due| format!(", due at {due}")))));
     }
+    lines.extend(early_end(session));
     lines.push(format!("AT  {}", prepared.command("view", &["--at", &at.to_string()])));
     print(&lines.join("\n")).map(|()| Exit::Met)
 }
@@ -79,6 +90,7 @@ fn why_timer(
 
     let (first, last) = if why.all { (history.len(), 0) } else { LISTED };
     let mut lines = history.lines(session, first, last);
+    lines.extend(early_end(session));
     if history.len() > first + last {
         lines.push(format!("ALL  {}", prepared.command("why", &[why.event.as_deref().unwrap_or_default(), "--all"])));
     }
@@ -121,10 +133,7 @@ pub(super) fn why_field(
         lines.push(format!("ASK  {}", prepared.command("why-not", &[first])));
     }
     lines.extend(history.limit().iter().flat_map(|limit| hung_as_written("NOTE  ", limit)));
-    if let Some(panic) = opened.session.panic() {
-        let note = format!("The run ends early, because the protocol's code fails at {}.", panic.event);
-        lines.extend(hung_as_written("NOTE  ", &note));
-    }
+    lines.extend(early_end(opened.session.as_ref()));
     if history.writes.len() > first + last + 1 {
         lines.push(format!("ALL  {}", prepared.command("why", &[&history.name, "--all"])));
     }

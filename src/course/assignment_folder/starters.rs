@@ -121,7 +121,8 @@ impl AssignmentFolder {
         has_script.then(|| (format!("{PUBLIC}{}", LIBRARY.0), LIBRARY.1.to_owned()))
     }
 
-    fn public_scenarios(&self) -> Vec<SourceText> {
+    /// Returns the scenarios and scripts that students get.
+    pub fn public_scenarios(&self) -> Vec<SourceText> {
         self.assignment.scenarios.iter().map(|(name, text)| (format!("{PUBLIC}{name}"), (*text).to_owned())).collect()
     }
 }

@@ -35,6 +35,20 @@ pub fn copied_scenarios(folder: &Path, tests: &[PublicTest]) -> Vec<String> {
     notes.collect()
 }
 
+/// Returns a note for each given scenario that a student has changed. `given` has their paths and texts.
+pub fn changed_scenarios(folder: &Path, given: &[(String, String)]) -> Vec<String> {
+    let is_changed = |(path, text): &&(String, String)| {
+        let now = read(&folder.join(path)).zip(Scenario::parse(path, text, None).ok());
+        now.is_some_and(|(now, original)| now.content != original.content)
+    };
+    let note = |(path, _): &(String, String)| {
+        format!(
+            "{path} differs from the assignment's. Grading uses the original, so this result says nothing about your points"
+        )
+    };
+    given.iter().filter(|(path, _)| path.ends_with(".ron")).filter(is_changed).map(note).collect()
+}
+
 pub(super) fn describe_origin(file: &str, origin: &str) -> String {
     format!(
         "{file} contains most of {origin}, so it earns points only for planted mistakes that {origin} does not catch"

@@ -94,7 +94,7 @@ fn repeated_fact(trace: &Trace, kind: FactKind, until: EventId) -> Option<Repeti
 
 /// Among the messages of frequent kinds, finds the first one that is sent again and again on one link.
 fn repeated_message(session: &mut dyn Session, until: EventId) -> Option<Repetition> {
-    let messages = session.excerpt(0..COMPARED_EVENTS.min(until.0 + 1), ChangeForm::Fields).messages;
+    let messages = session.excerpt(0..COMPARED_EVENTS.min(until.0 + 1), ChangeForm::Omitted).messages;
     let trace = session.trace();
     let kinds = by_frequency(messages.iter().map(|(send, _)| trace.name(*send)));
     let is_frequent =

@@ -164,7 +164,10 @@ impl Repeatable<'_> {
 /// Returns whether a claim is false of a run, and waits for something that more time could bring.
 fn may_come_true(claim: &Claim, run: EndedRun<'_>) -> bool {
     let is_about_progress = match claim {
-        Claim::Holds(_) => !Purpose::Unfinished.checks(claim),
+        // A violation that the judge has reported when it happened is final, as that of an effect that happens twice.
+        Claim::Holds(property) => {
+            !Purpose::Unfinished.checks(claim) && run.judge.violations().all(|it| it.promise != *property)
+        }
         Claim::Eventually { .. } | Claim::Ok(_) | Claim::Got(..) | Claim::Durable(_) => true,
         _ => false,
     };

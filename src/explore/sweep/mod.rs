@@ -12,6 +12,7 @@
 mod file;
 pub(crate) mod mark;
 pub(crate) mod program_files;
+mod summary;
 mod tally;
 
 #[cfg(test)]
@@ -317,6 +318,24 @@ pub fn sweep(
         }
     }
     Ok(Ended::Quiet)
+}
+
+/// Runs seeds in order on this thread, as a web page must. `begin` is told each seed before its run.
+pub fn sweep_in_order(
+    scenario: &Scenario,
+    runner: &dyn Runner,
+    seeds: Range<u64>,
+    begin: &dyn Fn(u64),
+) -> Result<Swept, Trouble> {
+    let asked = Asked { seeds: seeds.clone(), part: Part::WHOLE, coverage: false };
+    let mut runs = seeds.clone().map(|seed| {
+        begin(seed);
+        Ok(run(Repeatable { scenario, runner, seed }, &asked, run_seed(runner, seed, false)?))
+    });
+
+    let mut swept = Swept::default();
+    block(seeds, &mut runs)?.into_iter().for_each(|(block, _)| swept.add(block));
+    Ok(swept)
 }
 
 /// Returns whether the runs of all seeds so far were stopped, and these are enough to give up.

@@ -56,7 +56,14 @@ impl Store {
 
     /// Removes the results of the run before, so that they cannot be taken for those of a run that does not end.
     pub fn empty(&self) -> Result<(), String> {
+        // Each test creates this folder first, and so does Maelstrom.
         let logs = self.file(LOGS);
+        if let Some(file) = self.present_files().iter().find(|name| *name != Path::new(SCENARIO) && !logs.is_dir()) {
+            return Err(format!(
+                "{} would be replaced, but no test has written it\n--store names another folder, such as a new one",
+                self.folder.join(file).display()
+            ));
+        }
         fs::create_dir_all(&logs).map_err(|error| {
             format!("{} cannot be created: {error}\n--store names another folder", logs.display())
         })?;

@@ -59,7 +59,7 @@ impl Conventions {
         let mut conventions = Conventions::from_trace(session.trace());
         let sampled = session.trace().len().min(SAMPLE) as u32;
 
-        for (send, message) in session.excerpt(0..sampled, ChangeForm::Phrases).messages {
+        for (send, message) in session.excerpt(0..sampled, ChangeForm::Omitted).messages {
             let kind = session.trace().name(send);
             for Field { name, text, .. } in fields_of(kind, &message) {
                 let usage = conventions.fields.entry(name).or_default();

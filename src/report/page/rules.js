@@ -21,13 +21,19 @@ function sharedStart(one, other) {
 }
 
 /**
+ * Returns the position at which the name of a rule ends: at the colon, or, in a sentence about a broken rule, at the second comma.
+ * @param {string} text
+ */
+const endOfName = text => (text.includes(': ') ? text.indexOf(': ') : text.split(', ', 2).join(', ').length - 1);
+
+/**
  * Returns the rule that a line of the story tells, if there is one. The story has its own words after the rule's name, and begins them
  * with the node. So if several nodes apply that rule, the longest common start decides.
  * @param {string} line
  * @param {Rule[]} rules
  */
 function toldBy(line, rules) {
-  const named = rules.filter(({ text }) => sharedStart(text, line) > text.indexOf(': ') && text.includes(': '));
+  const named = rules.filter(({ text }) => sharedStart(text, line) > endOfName(text));
   return named.sort((a, b) => sharedStart(b.text, line) - sharedStart(a.text, line))[0];
 }
 

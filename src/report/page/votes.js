@@ -15,12 +15,15 @@ const DIGITS = '23456789';
 const CODES = LETTERS.length ** 2 * DIGITS.length ** 2;
 /** The distance between the codes of two options. It has no factor in common with `CODES`, so no two options share a code. */
 const STRIDE = 7919;
-const CODE_IN_CHAT = new RegExp(`(?<![\\p{L}\\d])([${LETTERS}]{2})([ -]?)([${DIGITS}]{2})(?![\\p{L}\\d])`, 'gu');
+// Some scripts have no spaces between words, so only a Latin letter continues a code.
+const CODE_IN_CHAT = new RegExp(`(?<![\\p{sc=Latin}\\d])([${LETTERS}]{2})([ -]?)([${DIGITS}]{2})(?![\\p{sc=Latin}\\d])`, 'gu');
 /**
  * The ways in which a chat repeats a message: `Replying to "KD47"`, `Liked “KD47”`, or a line after `>`. The words depend on the chat's
- * language, so any word before a quotation counts. After a name and a colon, a quotation is the student's own message.
+ * language, so any word before a quotation counts. After a name and a colon, and after "is" or "code", a quotation is the student's own message.
  */
-const QUOTATION = /(?<=[\p{L}\p{Extended_Pictographic}] +)["“„«「][^\n]*["”“»」]|^[ \t]*>.*/gmu;
+const QUOTATION = /(?<=[\p{L}\p{Extended_Pictographic}] +)(?<!\b(?:is|ist|est|es|code|answer) +)["“„«「][^\n]*["”“»」]|^[ \t]*>.*/gmu;
+/** The heading with which a chat announces a message that follows: `KD47 by Ann`. */
+const HEADING = /^(.+?)(?:\.\.\.)? (?:by|von|par|de) .+\n(?=(?:.*\n){0,4}\1)/gm;
 
 /**
  * Returns the FNV-1a hash of a text.
@@ -74,11 +77,13 @@ return class Vote {
 
   /** Returns the votes for each option and their sum. Also counts the codes that are no votes: those of other questions, and quoted ones. */
   tally() {
-    const posted = this.codesIn(this.chat.replace(QUOTATION, '\n'));
+    // This gives full-width letters their usual form.
+    const chat = this.chat.normalize('NFKC').replace(HEADING, '');
+    const posted = this.codesIn(chat.replace(QUOTATION, '\n'));
     const counts = this.hands.map((hands, option) => hands + posted.filter(code => code.option === option).length);
     // With a gap it is more likely ordinary text, such as "PM 25".
     const foreign = posted.filter(({ option, hasGap }) => option < 0 && !hasGap).length;
-    const quoted = this.codesIn(this.chat.match(QUOTATION)?.join('\n') ?? '').filter(({ option }) => option >= 0).length;
+    const quoted = this.codesIn(chat.match(QUOTATION)?.join('\n') ?? '').filter(({ option }) => option >= 0).length;
     return { counts, total: counts.reduce((sum, count) => sum + count, 0), foreign, quoted };
   }
 };

@@ -117,7 +117,9 @@ fn edited(registry: &Registry, scenario: &Scenario, tree: &Node, overrides: &[Ov
     let mut editor = Editor { registry, scenario, tree: tree.clone() };
     let mut written: Vec<(String, &str)> = Vec::new();
 
-    for setting in overrides {
+    // New nodes join the partitions that are there, so faults are set first.
+    let (faults, others): (Vec<_>, Vec<_>) = overrides.iter().partition(|setting| setting.name.starts_with("faults"));
+    for setting in faults.into_iter().chain(others) {
         let path = editor.apply(setting).map_err(|mistake| described(&setting.option, &mistake))? + ".";
         if let Some((_, earlier)) = written.iter().find(|(earlier, _)| earlier.starts_with(&path)) {
             return Err(format!("{earlier} and {} change the same setting: leave out one of them", setting.option));

@@ -20,6 +20,8 @@ pub enum ChangeForm {
     /// The node's own phrases, or its fields if it has none.
     Phrases,
     Fields,
+    /// None, for a caller that needs only the messages. To compare large states takes long.
+    Omitted,
 }
 
 /// A node's state, as far as it is compared.
@@ -71,7 +73,7 @@ impl<N: Node> Sink<N> for Excerpter<'_, N> {
     }
 
     fn state(&mut self, id: EventId, node: NodeId, state: Option<&N>) {
-        let now = state.map(|state| self.see(state));
+        let now = state.filter(|_| self.form != ChangeForm::Omitted).map(|state| self.see(state));
         let changes = match (&self.states[node.index()], &now) {
             (Some(Seen::Fields(before)), Some(Seen::Fields(after))) => changes(before, after, &self.cluster),
             (Some(Seen::Phrases(before)), Some(Seen::Phrases(after))) => new_phrases(before, after),

@@ -105,6 +105,8 @@ pub enum Action {
     /// Completes the typed text.
     Complete,
     Help,
+    /// A letter that no key can be, because the keyboard has another script.
+    OtherScript,
     Type(char),
     Erase,
     Enter,
@@ -209,9 +211,11 @@ pub fn action(context: Context, event: KeyEvent) -> Option<Action> {
     // Some terminals send Backspace as Ctrl-H.
     let is_backspace = (event.code, event.modifiers) == (KeyCode::Char('h'), KeyModifiers::CONTROL);
     let event = if is_backspace { KeyEvent::from(KeyCode::Backspace) } else { event };
-    bindings(context).chain(bindings(Context::Anywhere)).find_map(|binding| {
+    let bound = bindings(context).chain(bindings(Context::Anywhere)).find_map(|binding| {
         binding.keys.iter().any(|key| key.matches(&event)).then(|| binding.does.action(event.code)).flatten()
-    })
+    });
+    let is_other_script = matches!(event.code, KeyCode::Char(letter) if letter.is_alphabetic() && !letter.is_ascii());
+    bound.or(is_other_script.then_some(Action::OtherScript))
 }
 
 /// Returns the actions for a pasted text. It is typed on one line where text is expected, and is never a series of commands.

@@ -157,6 +157,7 @@ pub const GROUPS: &[Group] = &[
             line(Question, &[k(Esc)], A::Close, "skip", "skip the question"),
             line(Question, &[k(Left), c('h'), c('q')], A::Later, "look first", "look first, answer later"),
             line(Question, &[c('b')], A::Menu(Edits), "break", "break it by hand instead"),
+            line(Question, &[c('?')], A::Help, "", "this help; the question waits"),
         ],
     },
     Group {

@@ -41,6 +41,9 @@ pub fn update(model: &mut Model, action: Action) {
         Action::Poll => jobs::collect(model, Duration::ZERO),
         Action::Resize(width, height) => model.size = (width, height),
         Action::Quit => model.done = true,
+        Action::OtherScript => {
+            model.notice = Some("Keys are Latin letters: switch your keyboard. Ctrl-C quits.".to_owned())
+        }
         Action::Suspend => model.outbox.push(Out::Suspend),
         _ => match &model.mode {
             Mode::Run if action == Action::Show(Pane::Why) && model.shows_fields() => {

@@ -74,9 +74,9 @@ pub fn at_question(model: &mut Model, action: Action, mut panel: Panel) {
             model.resumes = false;
             return model.mode = Mode::Menu(context);
         }
-        (Action::Later, _) => {
+        (Action::Later | Action::Help, _) => {
             model.resumes = false;
-            return model.mode = Mode::Run;
+            return model.mode = if action == Action::Help { Mode::Help { scroll: 0 } } else { Mode::Run };
         }
         _ => {}
     }

@@ -34,6 +34,28 @@ fn printed(output: Output) -> (i32, String, String) {
     (output.status.code().unwrap(), text(output.stdout), text(output.stderr))
 }
 
+#[test]
+fn a_suggested_command_does_not_replace_an_earlier_result() {
+    let folder = folder("suggested");
+    fs::write(folder.join("compare.csv"), "earlier").unwrap();
+    let (_, text, _) = run(&folder, "compare raft/happy-path --nodes 3,5 --seeds 0..2");
+    assert!(text.contains("--out compare-2.csv") && !text.contains("--out compare.csv"), "{text}");
+}
+
+#[test]
+fn a_sweep_says_that_its_new_file_cannot_be_written() {
+    let (status, _, error) = run(&folder("unwritable"), "sweep my.ron --out missing/seeds.jsonl");
+    assert!(status == 3 && error.contains("there is no folder missing") && !error.contains("remove"), "{error}");
+}
+
+#[test]
+fn help_ends_quietly_if_nobody_reads_it() {
+    let (reader, writer) = std::io::pipe().unwrap();
+    drop(reader);
+    let output = pessimist(["help", "why-not"]).stdout(writer).output().unwrap();
+    assert_eq!(printed(output), (0, String::new(), String::new()));
+}
+
 fn names(folder: &Path) -> Vec<String> {
     let mut names: Vec<_> =
         fs::read_dir(folder).unwrap().map(|file| file.unwrap().file_name().into_string().unwrap()).collect();

@@ -80,7 +80,24 @@ fn a_deep_state_is_not_said_to_contain_itself() {
     let chain = "self.ring = []; self.ring.append(self.ring); self.tip = None
         for _ in range(100_000): self.tip = [self.tip]";
     let (status, text) = prepare("deep", Language::Python, &in_python(chain, "pass"), TWO_NODES)(&["run"]);
-    assert!(status == 1 && line_with(&text, "at most 100 levels").contains("self.tip[0]"), "{text}");
+    assert!(status == 1 && line_with(&text, "too deep").contains("self.tip[0]"), "{text}");
+}
+
+#[test]
+fn a_set_whose_items_lead_back_to_it_is_refused_with_that_cause() {
+    pessimist_testing::needs_python!();
+    let program = "from pessimist import Node, run
+class Peer:
+    def __init__(self, name): self.name, self.friends = name, set()
+    def __hash__(self): return hash(self.name)
+class P(Node):
+    def boot(self):
+        self.ann, ben = Peer(1), Peer(2)
+        self.ann.friends.add(ben); ben.friends.add(self.ann); self.set_timer('later', 1)
+    def when_later(self): pass
+run(P)";
+    let (status, text) = prepare("friends", Language::Python, program, TWO_NODES)(&["run"]);
+    assert!(status == 1 && text.contains("leads back") && !text.contains("AttributeError"), "{text}");
 }
 
 #[test]

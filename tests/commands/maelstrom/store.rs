@@ -16,6 +16,16 @@ for line in sys.stdin:
     print(json.dumps({"src": request["dest"], "dest": request["src"], "body": {**reply, "in_reply_to": body["msg_id"]}}), flush=True)
 "#;
 
+#[test]
+fn a_folder_that_no_test_has_written_keeps_its_files() {
+    pessimist_testing::needs_python!();
+    let folder = with_examples("foreign");
+    folder.write("odd.py", NODE);
+    folder.write("notes/history.txt", "my own text");
+    assert_has(&folder.test(3, "--bin odd.py --store notes"), &["history.txt would be replaced"]);
+    assert_eq!(folder.read("notes/history.txt"), "my own text");
+}
+
 /// Returns the lines of a log that have a time, each as that time and its text.
 fn timed_lines(log: &str) -> Vec<(f64, &str)> {
     log.lines().filter_map(|line| Some((line.get(8..21)?.trim().parse().ok()?, line.get(23..)?))).collect()

@@ -60,6 +60,9 @@ function decoded(bytes) {
 /** Finds a student's folder among files. Returns its assignment, its texts, and the paths of its other files. @param {Found[]} found */
 async function studentFolder(found) {
   const roots = found.map(({ path }) => path).filter(path => path.split('/').at(-1) === SETTINGS && !path.includes('__MACOSX/'));
+  if (roots.length === 0 && found.some(({ path }) => path.split('/').at(-1) === 'Cargo.toml')) {
+    throw new Error('This page runs Python, and this is a folder for Rust. Create one with  pessimist new NAME --assignment NAME --language python');
+  }
   if (roots.length !== 1) {
     throw new Error(`Expected the folder of one assignment, with its file ${SETTINGS}, and found ${roots.length ? roots.join(' and ') : 'no such file'}.`);
   }

@@ -40,7 +40,7 @@ class FileEditor {
     $('reset').onclick = () => this.#change(work => {
       const others = work.files;
       delete others[this.pane.name];
-      work.replace(others, `${this.pane.name in work.given ? 'resetting' : 'removing'} ${this.pane.name}`);
+      work.replace(others, `${this.pane.name in work.given ? 'resetting' : 'removing'} ${this.pane.name}`, this.pane.name);
     });
   }
 
@@ -100,6 +100,8 @@ class FileEditor {
     const files = this.#work?.files;
     if (!path || !files) return;
     if (!NEW_FILE.test(path)) return this.#events.complain(`Expected a name such as scenarios/mine.ron or helpers.py, without spaces, found "${path}".`);
+    const twin = Object.keys(files).find(it => it !== path && it.toLowerCase() === path.toLowerCase());
+    if (twin) return this.#events.complain(`There is a file ${twin} already, and many systems cannot tell it from ${path}. Choose another name.`);
     // A new scenario begins as a copy of the one that is open, or of the first one.
     const original = [this.pane.name, ...Object.keys(files)].find(it => it.endsWith('.ron'));
     if (!(path in files)) this.#change(work => work.write({ [path]: path.endsWith('.ron') && original ? files[original] : '' }));

@@ -14,6 +14,7 @@ const editor = new FileEditor({ changed: onChange, complain });
 const watcher = new Watcher(editor, currentFiles, name => tests.repeat(name));
 const tests = new Tests(editor, {
   files: currentFiles,
+  given: () => work?.given ?? {},
   write(files) {
     work?.write(files);
     editor.show();

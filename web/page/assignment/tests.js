@@ -29,6 +29,7 @@
  *
  * @typedef {object} TestEvents
  * @property {() => Files} files
+ * @property {() => Files} given
  * @property {(files: Files) => void} write
  * @property {(text: string) => void} record
  * @property {(failure: Failure) => void} watch
@@ -108,7 +109,7 @@ class Tests {
     const task = { doing: 'Starting Python ..', cancel: () => simulator.stop(STOPPED) };
     const take = async () => {
       /** @type {Outline} */
-      const outline = await simulator.ask({ ask: 'folder', files: folder });
+      const outline = await simulator.ask({ ask: 'folder', files: folder, given: Object.entries(this.#events.given()) });
       const { tests, record } = outline;
       if (!only) this.#list(outline);
       for (const number of only ? [only.number] : tests.keys()) {

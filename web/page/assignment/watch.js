@@ -1,5 +1,5 @@
 // The tab "Run": plays one run of a student's code, and marks the line of its current step.
-/* global $, field, MAIN_FILE, Runs, STOPPED, Stage, complain, differ, drawOutcome, forgetSeeds, messageOf, notify, trySeeds, varied, wishFor */
+/* global $, field, MAIN_FILE, Runs, STOPPED, Stage, complain, differ, drawOutcome, forgetSeeds, messageOf, notify, trySeeds, typedSeed, varied, wishFor */
 /* exported Watcher */
 'use strict';
 
@@ -125,7 +125,7 @@ class Watcher {
     if (scenario === this.#script?.scenario) return this.#runScript(this.#script);
 
     const before = this.stage.shown?.branch.wish;
-    const wish = wishIn(this.#files(), scenario, seed === '' ? null : Number(seed));
+    const wish = wishIn(this.#files(), scenario, seed === '' ? null : typedSeed());
     return this.#run({ ...wish, deeds: before?.name === scenario ? before.deeds : [] }, undefined, plays);
   }
 

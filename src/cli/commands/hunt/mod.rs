@@ -12,7 +12,7 @@ use crate::files::sink::{free_name, write_file};
 use crate::invocation::Invocation;
 use crate::output::{message, print};
 use crate::prepared_run::PreparedRun;
-use crate::progress::{Progress, interrupted, interruptible, pool};
+use crate::progress::{Progress, interrupted, interruptible, pool, take_interruption};
 use crate::settings::SettingOptions;
 use clap::Args;
 use exercised::Exercised;
@@ -147,12 +147,17 @@ pub fn hunt(invocation: &Invocation, hunt: &Hunt) -> Result<Exit, CliError> {
         sought,
         has_nothing_to_check: has_nothing_to_check(&scenario, &*runner),
     };
+
+    // The find is written first, so that a further Ctrl-C cannot lose it.
+    if let (Some(found), Some(path)) = (&hunted.find, &hunt.out) {
+        write_file(&invocation.inputs, path, &report.as_scenario(found))?;
+    }
+    if hunted.find.is_some() && take_interruption() {
+        message!("note: shrinking was interrupted, so this find may be longer than necessary");
+    }
     match hunt.format {
         Plain::Json => print(&report.json().to_string())?,
         Plain::Text => print(&report.text(test)?.join("\n"))?,
-    }
-    if let (Some(found), Some(path)) = (&hunted.find, &hunt.out) {
-        write_file(&invocation.inputs, path, &report.as_scenario(found))?;
     }
     if let Some(find) = &hunted.find {
         let wish = find.goal.map(|goal| goal.wish(&find.scenario));

@@ -153,7 +153,7 @@ fn export_page(
         explained: true,
         from,
     });
-    if invocation.printer.program.is_some() || invocation.printer.bin.is_some() {
+    if prepared.log().is_none() {
         film.set_command(for_others(&prepared.command("view", &[])));
     }
     write_to(&invocation.inputs, run.out.as_deref(), |out| Ok(page(&film, diagram, &mut out.clone())?))

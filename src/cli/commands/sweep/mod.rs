@@ -20,8 +20,7 @@ use pessimist_check::Property;
 use pessimist_explore::coverage::Reached;
 use pessimist_explore::sweep;
 use pessimist_explore::sweep::{Asked, Block, Ended, Failing, Gap, Header, Part, Recording, Swept, Tally};
-use pessimist_explore::without_expectations;
-use pessimist_scenario::{Runner, Scenario, exclusion_note, is_plot, is_regression_test, unchecked_note};
+use pessimist_scenario::{Runner, Scenario, exclusion_note, is_regression_test, unchecked_note};
 use pessimist_trace::layout::GLUE;
 use pessimist_trace::{count_of, hung, plain};
 use rayon::ThreadPool;
@@ -125,7 +124,7 @@ pub fn sweep(invocation: &Invocation, sweep: &Sweep) -> Result<Exit, CliError> {
     let report = SweepReport { printer: &invocation.printer, header: &header, swept: &swept, in_file, doubt };
     report.print(sweep.format)?;
     if ended != Ended::Interrupted {
-        message!("{}", hung("CHECKED  ", &plain(&checked(prepared, &swept, asked.seeds.start))).join("\n"));
+        message!("{}", hung("CHECKED  ", &plain(&swept.checked(prepared, asked.seeds.start))).join("\n"));
     }
     print_outcomes(&tally);
     if let Some(assumptions) = Assumptions::from_scenario(invocation, &scenario, runner.as_ref()) {
@@ -156,25 +155,6 @@ pub fn kept_test_note(scenario: &Scenario) -> Option<String> {
     is_regression_test(scenario).then(|| note.to_owned())
 }
 
-/// Says what each seed was checked for. If the scenario expects nothing, the run of `seed` shows which properties apply.
-fn checked((scenario, runner): (&Scenario, &dyn Runner), swept: &Swept, seed: u64) -> String {
-    let required = scenario.expect.iter().filter(|expectation| !is_plot(scenario, &expectation.claim));
-    let texts: Vec<&str> = required.map(|expectation| expectation.text.as_str()).collect();
-
-    if !texts.is_empty() {
-        let is_complete = swept.gaps().is_empty() && swept.stopped().next().is_none();
-        return texts.join(", ") + if is_complete { "" } else { ", except where a seed was not judged" };
-    }
-    if !scenario.expect.is_empty() {
-        return "only what is in Plot(..) or Sometimes(..), which a run may miss".to_owned();
-    }
-
-    // A run in which nothing is decided gives nothing to check, but a run that has failed does.
-    let seed = swept.failed().next().map_or(seed, |failing| failing.seed);
-    let defaults = runner.judge(seed).ok().and_then(|run| without_expectations(scenario, &run.judge));
-    defaults.unwrap_or_else(|| "the scenario expects nothing".to_owned())
-}
-
 /// Returns the properties that the first of the failing seeds breaks. A sweep stores only sentences, so that seed runs again.
 fn first_broken((scenario, runner): (&Scenario, &dyn Runner), swept: &Swept) -> Vec<Property> {
     let run = swept.failed().next().and_then(|failing| runner.judge(failing.seed).ok());
@@ -202,6 +182,9 @@ fn resume(
     swept: &mut Swept,
 ) -> Result<Recording, CliError> {
     invocation.inputs.refuse_as_output(path)?;
+    if !path.exists() {
+        crate::files::sink::try_writing(&invocation.inputs, Some(path))?;
+    }
     let refused = |why: &str, help: &str| {
         let help = format!("{help} Choose another file, or remove this one.");
         CliError::wrong(format!("{} cannot be continued by this sweep: {why}\n{help}", path.display()))
@@ -328,17 +311,11 @@ impl SweepReport<'_> {
     fn text(&self) -> Result<(), CliError> {
         let Swept { seeds, events, .. } = *self.swept;
         let failing: Vec<&Failing> = self.swept.failed().collect();
-        let stopped = self.swept.stopped().count() as u64;
-        // If all seeds together lack the evidence for a condition, none of them has met it.
-        let has_total_gap = self.swept.gaps().iter().any(|gap| gap.seeds == seeds);
-        let listed_seeds = if has_total_gap { seeds } else { self.swept.failing.len() as u64 };
-        let unjudged = listed_seeds - failing.len() as u64 - stopped;
         let listed = if self.in_file { MAX_LISTED } else { usize::MAX };
         if !self.header.settings().is_empty() {
             print(&plain(&self.header.described()))?;
         }
-        for (failure, count) in &self.swept.planned {
-            let line = format!("{failure} occurs in {count} of {}", count_of(seeds as usize, "seed"));
+        for line in self.swept.planned_failures() {
             print(&hung("PLANNED  ", &plain(&line)).join("\n"))?;
         }
         for Failing { seed, what } in failing.iter().take(listed) {
@@ -354,22 +331,9 @@ impl SweepReport<'_> {
             let which = if count == seeds { "in every seed" } else { &format!("in {count} of {seeds} seeds") };
             print(&format!("NOTHING TO JUDGE {which}  {claim}: {why}\n  {}", self.command(first)))?;
         }
-        let failed = failing.len() as u64;
-        let too_short = self.swept.stopped().filter(|seed| seed.is_too_short()).count() as u64;
-        let starving = self.swept.stopped().filter(|seed| seed.may_starve()).count() as u64;
-        let others = [
-            (unjudged, "with nothing to judge"),
-            (stopped - too_short - starving, "stopped"),
-            (too_short, "too short"),
-            (starving, "with a call that may be starving"),
-        ];
-        let others = others.into_iter().filter(|it| it.0 > 0);
-        let apart: String = others.map(|(count, what)| format!(", {count} {what}")).collect();
-        let ([start, end], part, met) = (self.seeds(), self.header.asked().part, seeds - failed - unjudged - stopped);
+        let ([start, end], part) = (self.seeds(), self.header.asked().part);
         let part = if part == Part::WHOLE { String::new() } else { format!(", part {part}") };
-        print(&format!(
-            "{seeds} seeds ({start}..{end}{part}): {met} as expected, {failed} not{apart}; {events} events"
-        ))?;
+        print(&format!("{seeds} seeds ({start}..{end}{part}): {}; {events} events", self.swept.counts()))?;
         self.notes().into_iter().try_for_each(|note| print(&hung("NOTE  ", &plain(note)).join("\n")))?;
         self.swept.reached.as_ref().map_or(Ok(()), |reached| self.reached(reached))
     }

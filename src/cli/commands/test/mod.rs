@@ -14,7 +14,8 @@ use clap::Args;
 use pessimist_check::Ruling;
 use pessimist_course::{
     AssignmentFolder, Command, Hints, PROGRAM_CONDITIONS, PublicTest, SETTINGS, Settings, Tested, Tester,
-    assignment_tests, copied_scenarios, has_hidden_tests, is_program, misnamed_files, own_tests, serve, sheet_tests,
+    assignment_tests, changed_scenarios, copied_scenarios, has_hidden_tests, is_program, misnamed_files, own_tests,
+    serve, sheet_tests,
 };
 use pessimist_explore::{Conclusion, Scorecard};
 use pessimist_maelstrom::{has_go_tests, raft_in};
@@ -128,7 +129,8 @@ pub fn test(invocation: &Invocation, test: &Test) -> Result<Exit, CliError> {
         copies.iter().try_for_each(|note| print(&hung("NOTE  ", note).join("\n")))?;
     }
     let ours = invocation.sources.and_then(|sources| AssignmentFolder::from_sources(sources, name));
-    let unneeded = tester.unneeded_code(ours.as_ref());
+    let given = ours.as_ref().map(AssignmentFolder::public_scenarios).unwrap_or_default();
+    let unneeded = [changed_scenarios(folder, &given), tester.unneeded_code(ours.as_ref())].concat();
     unneeded.iter().try_for_each(|note| print(&hung("NOTE  ", &pessimist_trace::shown(note)).join("\n")))?;
     let mut refusals = tester.refusals(ours.as_ref());
     if let Subject::Graded(graded) = &subject {
@@ -314,7 +316,9 @@ fn accept_command(test: &Test, named: Option<&str>, only: Option<&str>) -> Strin
 
 fn check_folder(folder: &Path, named: Option<&str>) -> Result<(), CliError> {
     let shown = folder.display();
-    if !folder.is_dir() {
+    if !folder.exists() && folder.extension().is_some_and(|it| it == "ron") {
+        Err(CliError::wrong(format!("there is no scenario {shown}")))
+    } else if !folder.is_dir() {
         Err(CliError::wrong(format!(
             "there is no folder {shown}\nexpected the folder that  pessimist new  has created"
         )))

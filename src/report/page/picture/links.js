@@ -40,7 +40,10 @@ function wayBetween({ layout: { places, radius, cells }, halfWidths, frame }, fr
   const inwards = nx * (frame.x + frame.width / 2 - middle[0]) + ny * (frame.y + frame.height / 2 - middle[1]) < 0 ? -1 : 1;
   const upper = cells[a[1] < b[1] ? from : to];
   const isBelowLabel = !upper.above && Math.abs(a[0] - b[0]) < upper.width / 3 && Math.abs(a[1] - b[1]) < 1.5 * upper.height;
-  const bend = inwards * (isBelowLabel ? Math.min(upper.width, 9 * radius) : isBlocked ? 3.6 * radius : 0);
+  // Around a label, the way stays on the side of the lower node. Otherwise it would seem to lead to the node on the other side.
+  const offset = (a[1] < b[1] ? b[0] - a[0] : a[0] - b[0]) * Math.sign(nx);
+  const side = Math.abs(offset) > radius ? Math.sign(offset) : inwards;
+  const bend = isBelowLabel ? side * Math.min(upper.width, 9 * radius) : isBlocked ? inwards * 3.6 * radius : 0;
   /** @type {Point} */
   const control = [middle[0] + nx * bend, middle[1] + ny * bend];
   const [start, end] = [from, to].map(node => {

@@ -63,6 +63,7 @@ impl TimerHistory {
         let timers = session.picture(event).nodes.swap_remove(self.node.index()).timers;
         let now: Running = timers.into_iter().filter(|(timer, _)| self.has_name(timer)).collect();
         let mut before = std::mem::replace(&mut self.running, now.clone());
+        let has_failed = session.panic().is_some_and(|panic| panic.event == event);
 
         let trace = session.trace();
         let fires = trace.record(event).kind() == EventKind::TimerFired && self.has_name(trace.name(event));
@@ -74,6 +75,11 @@ impl TimerHistory {
         if let Some(timer) = fired.filter(|_| fires) {
             before.remove(&timer);
             add(Deed::Fired, &timer, None);
+        }
+        // A step that fails has no effects.
+        if has_failed {
+            self.running = before;
+            return;
         }
 
         before.keys().filter(|timer| !now.contains_key(*timer)).for_each(|timer| add(Deed::Stopped, timer, None));
