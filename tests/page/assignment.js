@@ -51,8 +51,8 @@ async function tryEmptyRuns() {
   for (const [expect, lack] of [['expect: [Holds(Linearizable)],', 'had nothing to judge'], ['', 'nothing was checked']]) {
     inPage('work').write({ [path]: calm.replace(/expect: \[[^]*?\],\n/, expect) });
     button('Try 200 seeds').click();
-    await until(`the message "${lack}"`, () => visible('#wrong')?.textContent.includes(lack), 60);
-    expectEqual('the verdict of the seeds', inside('#seeds').textContent, '');
+    await until(`the message "${lack}"`, () => inside('#seeds').textContent.includes(lack), 60);
+    expectTrue(`no good verdict, found ${inside('#seeds').textContent}`, inside('#seeds').textContent.startsWith('Not judged'));
   }
   inPage('work').write({ [path]: calm });
 }
@@ -150,7 +150,7 @@ async function doAssignment() {
   select('#scenario', 'scenarios/lossy.ron');
   const digest = await until('the run', () => inside('#outcome').dataset.digest, 60);
   button('Try 200 seeds').click();
-  await until('the seeds', () => /✓ The seeds 0 to 199 meet/.test(inside('#seeds').textContent), TESTS_SECONDS);
+  await until('the seeds', () => /✓ 200 seeds: 200 as expected/.test(inside('#seeds').textContent), TESTS_SECONDS);
 
   button('Reset this file').click();
   expectEqual('the code after a reset', pane('#code').text, skeleton);

@@ -55,6 +55,43 @@ async function editLink() {
   await untilRunOf(/mine$/);
 }
 
+/** The edit of code that may not run is stored, and still may not run when it comes back. */
+async function editLinkBeforeItRuns() {
+  const hash = await frame.contentWindow.eval('writeAddress')({ ...live().wish, code: `${pane('#code').text} or a stranger's` });
+  await openPage(hash);
+  await type('#code', `${pane('#code').text}, edited`);
+
+  await openProtocol();
+  restore('#restore-protocol', /^Your edit of a link/);
+  await until('the edit', () => pane('#code').text.endsWith("stranger's, edited"));
+  await until('the question whether it may run', () => visible('#allow'));
+  await openProtocol();
+  await untilRunOf(/mine$/);
+}
+
+async function returnToExample() {
+  button('Back to the example').click();
+  await untilRunOf(/run\(Gossip\);\s*$/);
+  restore('#restore-protocol', /^Before the example/);
+  await untilRunOf(/mine$/);
+}
+
+/** An edit of a friend's link to a lesson leaves the visitor's own text of that lesson as it is. */
+async function editLinkedLesson() {
+  await openPage('#s=raft/happy-path', LAPTOP);
+  inside('#edit').click();
+  const [mine, friends] = ['mine', "a friend's"].map(whose => `${pane('#text').text}// ${whose}`);
+  await edit(mine);
+  await until('my run', () => live().wish.text === mine);
+
+  await openPage(await frame.contentWindow.eval('writeAddress')({ ...live().wish, text: friends }));
+  if (!visible('#editor')) inside('#edit').click();
+  await type('#text', `${friends} `);
+  await openPage('#s=raft/happy-path');
+  inside('#edit').click();
+  expectEqual('my text of the lesson', pane('#text').text, mine);
+}
+
 /** A second frame stands for another tab. */
 async function writeInTwoTabs() {
   const other = Object.assign(document.createElement('iframe'), { src: `index.html${frame.contentWindow.location.hash}` });
@@ -123,10 +160,13 @@ async function reloadVote() {
 async function checkDrafts() {
   localStorage.clear();
   await editLink();
+  await editLinkBeforeItRuns();
+  await returnToExample();
   await writeInTwoTabs();
   await editOlderEntry();
   await withFullStorage(writeWithFullStorage);
   await editLesson();
+  await editLinkedLesson();
   await reloadVote();
   localStorage.clear();
 }

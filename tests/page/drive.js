@@ -1,6 +1,6 @@
 // Runs all checks of the live page and the book, and reports the result to the test in `tests/page`.
 /* global frame, inside, until, openPage, checkStart, visit, checkState, giveLecture, writeProtocols, checkPlayer, checkPicture,
-   checkAccess, doAssignment, takeCases, checkDrafts, checkOneRun, checkFolder, readBook, LAPTOP, PHONE */
+   checkAccess, doAssignment, takeCases, checkDrafts, checkOneRun, checkSeeds, checkFolder, readBook, LAPTOP, PHONE */
 'use strict';
 
 /** Checks that the book leads to the live page, and that a lesson plays its run. */
@@ -42,7 +42,7 @@ async function digests() {
 const PARTS = {
   start: checkStart, laptop: () => visit(LAPTOP), phone: () => visit(PHONE), state: checkState, lecture: giveLecture, written: writeProtocols,
   lesson: readLesson, recorded: watchRecorded, digests, player: checkPlayer, picture: checkPicture, access: checkAccess,
-  assignment: doAssignment, cases: takeCases, drafts: checkDrafts, saved: checkOneRun, folder: checkFolder, book: readBook,
+  assignment: doAssignment, cases: takeCases, drafts: checkDrafts, saved: checkOneRun, seeds: checkSeeds, folder: checkFolder, book: readBook,
 };
 
 (async () => {

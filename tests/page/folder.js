@@ -1,7 +1,7 @@
 // Checks that the page for assignments keeps a student's text, and acts on the current files. `assignments.rs` is the other side.
 /* exported checkFolder */
 /* global frame, inside, all, button, visible, until, expectTrue, expectEqual, reloadPage, select, pane, type, markedLine, lineWith, inPage,
-   openAssignment, pressTests, downloadArchive, withFullStorage */
+   openAssignment, pressTests, downloadArchive, withFullStorage, restore */
 'use strict';
 
 /** Only Python 3.14 and later can read this. */
@@ -53,6 +53,35 @@ async function addCopy(solution) {
   expectTrue('a refusal of the old snapshot', /Nothing was accepted/.test(visible('#wrong')?.textContent));
 }
 
+async function weakenGivenScenario() {
+  const path = 'scenarios/calm.ron', calm = inPage('work').files[path];
+  inPage('work').write({ [path]: calm.replace(/expect: \[[^]*?\],\n/, 'expect: [AtLeast(Sent, 1)],\n') });
+  await pressTests();
+  expectTrue('the note on a changed scenario', /calm.ron differs.*Grading uses the original/.test(inside('#notes').textContent));
+  inPage('work').write({ [path]: calm });
+}
+
+/** A version stays however many follow it, and changes only its own file. @param {string} solution */
+async function resetManyTimes(solution) {
+  const editAndReset = async (/** @type {string} */ path, /** @type {string} */ text) => {
+    select('#file', path);
+    await type('#code', text);
+    button('Reset this file').click();
+  };
+  await editAndReset('main.py', solution);
+  for (let round = 1; round <= 15; round++) await editAndReset('MEMO.md', `memo ${round}`);
+  restore('#restore', /^Before resetting main.py/);
+  expectEqual('the solution after 15 further versions', inPage('work').files['main.py'], solution);
+
+  inside('#restore').selectedIndex = 1;
+  inside('#restore').dispatchEvent(new Event('change'));
+  expectTrue('no change before the button is pressed', !inPage('work').files['MEMO.md'].startsWith('memo'));
+  restore('#restore', /^Before resetting MEMO.md.*\(MEMO.md: memo 7\)/);
+  expectEqual('the memo of that version', inPage('work').files['MEMO.md'], 'memo 7');
+  expectEqual('the code beside it', inPage('work').files['main.py'], solution);
+  select('#file', 'main.py');
+}
+
 async function resetWithFullStorage() {
   const code = pane('#code').text;
   button('Reset this file').click();
@@ -84,6 +113,8 @@ async function checkFolder() {
   await typeDuringEndlessLoop(solution);
   await watchKeyError(solution);
   await addCopy(solution);
+  await resetManyTimes(solution);
+  await weakenGivenScenario();
 
   await type('#code', solution + NEW_SYNTAX);
   await pressTests();

@@ -123,6 +123,11 @@ async function takeChallenge() {
   click('Close');
   await attempt('p2', 'lost');
   expectTrue('nothing to send after a failure', !visible('#send'));
+  // A second crash is a new attempt, with or without the button.
+  clickLine(/bank/);
+  await crash('p2');
+  expectEqual('the faults of the second attempt', live().wish.deeds.length, 1);
+  await until('the second failure', () => inside('#challenge').dataset.state === 'lost');
   click('Try again');
   await attempt('p1', 'won');
   click('Send to a friend');

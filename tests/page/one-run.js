@@ -1,5 +1,5 @@
 // Checks that each button keeps the parts of a run that it does not change: its text, variant, seed and faults by hand.
-/* exported checkOneRun */
+/* exported checkOneRun, untilNextRun */
 /* global frame, inside, all, button, visible, film, player, live, until, expectTrue, expectEqual, openPage, select, chooseNode, pane, type, edit,
    copiedLink, savedFile, LAPTOP */
 'use strict';
@@ -39,6 +39,7 @@ async function trySolvedChallenge() {
   await injectAt('Crash', 'p1', film().scenes.find((/** @type {any} */ scene) => /bank charges/i.test(scene.text)).time);
   player().goTo(800e3);
   await until('the solution', () => inside('#challenge').dataset.state === 'won');
+  expectTrue('no advice to wait for a charge that is made', !/more time/.test(JSON.stringify(film().verdicts)));
   button('Edit').click();
   all('[data-tries]').at(-1).click();
   const [, failures] = await until('the failing seeds', () => /✕ 200 seeds.* (\d+) not/.exec(inside('#seeds').textContent));

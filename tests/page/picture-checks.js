@@ -175,7 +175,46 @@ async function overlapsNowhere() {
   }
 }
 
+/** A message that avoids the label of the upper node stays on the side of the lower one. */
+async function bendsToItsOwnSide() {
+  const player = await openRecorded('order/vector-clocks', [390, 720]);
+  const middleOf = (/** @type {Element} */ element) => {
+    const { x, y, width, height } = element.getBoundingClientRect();
+    return { x: x + width / 2, y: y + height / 2 };
+  };
+
+  let sides = 0;
+  for (const [event, sent, ended, from, to] of player.film.messages) {
+    player.goTo((sent + ended) / 2);
+    const [upper, lower] = [from, to].map(node => middleOf(all('.node .body')[node])).sort((one, other) => one.y - other.y);
+    if (Math.abs(upper.x - lower.x) < 20) continue;
+    const { x } = middleOf(inside(`[data-message="${event}"]`));
+    expectEqual(`the side of e${event}`, Math.sign(x - upper.x), Math.sign(lower.x - upper.x));
+    sides += 1;
+  }
+  expectTrue('a message between two columns', sides);
+}
+
+async function tellsBrokenRuleOnce() {
+  const player = await openRecorded('raft/paxos:stubborn', LAPTOP);
+  const times = player.film.rules.filter((/** @type {any[]} */ rule) => rule[3] === 'broken').map((/** @type {any[]} */ [time]) => time);
+  expectTrue('a broken rule', times.length);
+  player.goTo(times[0]);
+  expectEqual(`the mentions of the rule in "${inside('.caption').innerText}"`, inside('.caption').innerText.match(/Pick/g)?.length, 1);
+}
+
+/** @param {string[]} options */
+async function offersItsOwnCommand(...options) {
+  const player = await openRecorded(['raft/leader-crash', ...options].join('+'), LAPTOP);
+  player.goTo(9e6);
+  const command = inside('.ending code').textContent;
+  expectTrue(`${options} in ${command}`, options.every(option => command.replaceAll(' ', '=').includes(option)));
+}
+
 async function checkPicture() {
+  await bendsToItsOwnSide();
+  await tellsBrokenRuleOnce();
+  await offersItsOwnCommand('--nodes=7', '--loss=0.1', '--until=2s');
   await showsTimersAndTheMoment();
   for (const size of [LAPTOP, PHONE]) await showsLogs(size);
   await showsLeasesAndStamps();

@@ -298,6 +298,13 @@ async function votes(lecturer, student) {
   chat.value += `\nFay:\n\tReplying to "${first}"\n\tme too\nGil: Reacted to "${first}" with 👍\nHal: Hat auf „${first}“ reagiert\n> ${first}\nIda: "${second}"`;
   chat.dispatchEvent(new Event('input'));
   expect(/^5 votes\..* 4 quoted codes do not count/.test(lecturer.text('.sum')), `no votes from replies and reactions, found "${lecturer.text('.sum')}"`);
+  const known = chat.value;
+  const wide = String.fromCharCode(...[...first].map(letter => letter.charCodeAt(0) + 0xFEE0));
+  chat.value += `\nJo: my code is "${first}"\nKe: 答案是${first}\nLi: ${wide}\n${first} by Mo\nMo\n${first}`;
+  chat.dispatchEvent(new Event('input'));
+  expect(/^9 votes/.test(lecturer.text('.sum')), `one vote for each way to write a code, found "${lecturer.text('.sum')}"`);
+  chat.value = known;
+  chat.dispatchEvent(new Event('input'));
   lecturer.click('Done');
   lecturer.click('Skip');
   lecturer.playOn();

@@ -38,8 +38,9 @@ pub fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR"))
 }
 
+/// Exports a run. Each of its options follows a `+`.
 fn recorded_page(name: &str) -> Vec<u8> {
-    pessimist(["run", name, "--format", "html"]).output().unwrap().stdout
+    pessimist(["run", "--format", "html"]).args(name.split('+')).output().unwrap().stdout
 }
 
 struct Request {

@@ -139,7 +139,7 @@ async function openLink(code) {
 /** Checks that many seeds find the failure that the example's own seed hides. */
 async function tryManySeeds() {
   button('Try 200 seeds').click();
-  await until('the failing seeds', () => /3 of 200 seeds fail/.test(inside('#seeds').textContent));
+  await until('the failing seeds', () => /✕ 200 seeds: 197 as expected, 3 not/.test(inside('#seeds').textContent));
   inside('#seeds button').click();
   await until('a failing run', () => /✕ ReliableDelivery/.test(inside('#outcome').textContent));
   expectTrue('the other seeds beside it', all('#seeds button').length === 3);

@@ -7,7 +7,7 @@ use pessimist::node::{EventId, Fact, SimSpan, SimTime};
 use pessimist::scenario::{Registry, Runner, Scenario};
 use pessimist_check::Ruling;
 use pessimist_explore::experiments::later_end;
-use pessimist_explore::sweep::{Trouble, sweep_in_order};
+use pessimist_explore::sweep::{Tally, Trouble, sweep_in_order};
 use pessimist_explore::{Conclusion, Repeatable};
 #[cfg(feature = "programs")]
 use pessimist_program::Program;
@@ -308,7 +308,8 @@ fn last_step(session: &mut dyn Session, time: SimTime) -> Option<Value> {
 /// Returns the result of a sweep: see `Swept` in `web/page/seeds.js`.
 fn swept(scenario: &Scenario, runner: &dyn Runner, seeds: u32) -> Result<Value, String> {
     let runner = &*runner.checking_copies(0);
-    let swept = sweep_in_order(scenario, runner, 0..seeds.into(), &|seed| counted(seed as u32, seeds));
+    let mut tally = Tally::default();
+    let swept = sweep_in_order((scenario, runner, &mut tally), 0..seeds.into(), &|seed| counted(seed as u32, seeds));
     let swept = swept.map_err(|trouble| match trouble {
         Trouble::Failed(failure) => failure.to_string(),
         Trouble::Endless(..) | Trouble::Unwritten(_) => "a run would never end".to_owned(),
@@ -321,7 +322,8 @@ fn swept(scenario: &Scenario, runner: &dyn Runner, seeds: u32) -> Result<Value, 
         Conclusion::Held => (if is_required { "held" } else { "note" }, None),
     };
     let checked = format!("Checked: {}", swept.checked((scenario, runner), 0));
-    let notes: Vec<String> = lack.into_iter().chain([checked]).chain(swept.planned_failures()).collect();
+    let plot = tally.missed_plot().map(|how_often| format!("The plot was {how_often}"));
+    let notes: Vec<String> = lack.into_iter().chain([checked]).chain(swept.planned_failures()).chain(plot).collect();
     let failures: Vec<_> = swept.failed().chain(swept.stopped()).map(|it| (it.seed, &it.what)).collect();
     Ok(json!({ "how": how, "counts": swept.counts(), "notes": notes, "failures": failures }))
 }

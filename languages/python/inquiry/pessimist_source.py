@@ -133,8 +133,10 @@ def could_change(statement: ast.stmt, attribute: str) -> bool:
     """Returns whether a statement, without its blocks, assigns an attribute with this name or a part of it, or calls a method of it for no result."""
 
     def leads_to_it(part: ast.AST) -> bool:
+        if isinstance(part, ast.Call):
+            return leads_to_it(part.func)
         is_it = isinstance(part, ast.Attribute) and part.attr == attribute
-        return is_it or isinstance(part, (ast.Attribute, ast.Subscript)) and leads_to_it(part.value) or isinstance(part, ast.Call) and leads_to_it(part.func)
+        return is_it or isinstance(part, (ast.Attribute, ast.Subscript)) and leads_to_it(part.value)
 
     parts = [it for head in ast.iter_child_nodes(statement) if isinstance(head, ast.expr) for it in ast.walk(head)]
     stores = [it for it in parts if isinstance(it, (ast.Attribute, ast.Subscript)) and not isinstance(it.ctx, ast.Load)]

@@ -322,15 +322,16 @@ pub fn sweep(
 
 /// Runs seeds in order on this thread, as a web page must. `begin` is told each seed before its run.
 pub fn sweep_in_order(
-    scenario: &Scenario,
-    runner: &dyn Runner,
+    (scenario, runner, tally): (&Scenario, &dyn Runner, &mut Tally),
     seeds: Range<u64>,
     begin: &dyn Fn(u64),
 ) -> Result<Swept, Trouble> {
     let asked = Asked { seeds: seeds.clone(), part: Part::WHOLE, coverage: false };
     let mut runs = seeds.clone().map(|seed| {
         begin(seed);
-        Ok(run(Repeatable { scenario, runner, seed }, &asked, run_seed(runner, seed, false)?))
+        let run = run(Repeatable { scenario, runner, seed }, &asked, run_seed(runner, seed, false)?);
+        tally.add(&run);
+        Ok(run)
     });
 
     let mut swept = Swept::default();

@@ -120,10 +120,13 @@ impl Tally {
     /// Returns each subject with its outcomes, the most frequent first: `n1 in 70 runs (seed 0)`.
     pub fn outcomes(&self) -> Vec<(&str, Vec<String>)> {
         let subjects = self.subjects.iter().map(|(name, subject)| (name.as_str(), subject.describe(self.seeds)));
-        let plot = self.missed_plots.first.as_ref().map(|(seed, why)| {
-            ("the plot", vec![format!("missed in {} (seed {seed}: {why})", self.missed_plots.seeds)])
-        });
-        subjects.chain(plot).collect()
+        subjects.chain(self.missed_plot().map(|how_often| ("the plot", vec![how_often]))).collect()
+    }
+
+    /// Says how often the plot was missed: `missed in 3 (seed 0: ..)`.
+    pub fn missed_plot(&self) -> Option<String> {
+        let (seed, why) = self.missed_plots.first.as_ref()?;
+        Some(format!("missed in {} (seed {seed}: {why})", self.missed_plots.seeds))
     }
 
     /// Describes the faults that did not happen, the leaders without a majority, and the handlers that never ran.

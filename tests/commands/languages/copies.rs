@@ -54,7 +54,7 @@ fn each_command_refuses_a_copy_that_has_lost_its_identity() {
     let source = in_python("self.part, self.leads = LEADER, None", "self.leads = self.part is LEADER");
     let command = prepare("identity", Language::Python, &source, TWO_NODES);
 
-    assert_refused(command(&["run"]), &["the timer later of", "leads = false", "leads = true", "not with `is`"]);
+    assert_refused(command(&["run"]), &["the timer later of", "leads = false", "leads = true", "compare with `is`"]);
     assert_refused(command(&["sweep", "--seeds", "70..80"]), &[]);
     assert_refused(command(&["hunt", "--seed", "70"]), &[]);
     assert_refused(command(&["explore"]), &[]);

@@ -66,7 +66,7 @@ fn a_visitor_plays_answers_steps_back_crashes_and_edits() {
 #[ignore = "needs Chromium and the page that web/build makes"]
 fn no_edit_is_lost_and_a_saved_file_has_the_run_that_was_shown() {
     let scratch = PrivateFolder::with_files(&[]).unwrap();
-    let report = visit_site("drafts,saved", scratch.path(), &serde_json::Value::Null).report;
+    let report = visit_site("drafts,saved,seeds", scratch.path(), &serde_json::Value::Null).report;
     let printed = |words: &[&str]| finish(pessimist(words).current_dir(scratch.path())).1;
 
     for saved in report["saved"].as_array().unwrap() {
