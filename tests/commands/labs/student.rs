@@ -46,7 +46,7 @@ fn failures_are_explained_in_the_terms_of_python() {
     folder.change("lab/main.py", "origin, _, value =", forward);
     assert_has(
         &test(1, "without faults"),
-        &["500,0", "the run does not end", "does a message cause several like it?", "pessimist view"],
+        &["a storm of messages: the run does not end", "Tell multiplies", "pessimist view"],
     );
 
     let solution = read("assignments/gossip/python/main.py");
