@@ -203,18 +203,16 @@ async function tellsBrokenRuleOnce() {
   expectEqual(`the mentions of the rule in "${inside('.caption').innerText}"`, inside('.caption').innerText.match(/Pick/g)?.length, 1);
 }
 
-/** @param {string[]} options */
-async function offersItsOwnCommand(...options) {
-  const player = await openRecorded(['raft/leader-crash', ...options].join('+'), LAPTOP);
+async function offersItsOwnCommand() {
+  const player = await openRecorded('raft/leader-crash+--nodes=7+--loss=0.1+--until=2s', LAPTOP);
   player.goTo(9e6);
-  const command = inside('.ending code').textContent;
-  expectTrue(`${options} in ${command}`, options.every(option => command.replaceAll(' ', '=').includes(option)));
+  expectEqual('the command', inside('.ending code').textContent, "pessimist view raft/leader-crash --nodes 7 --loss 0.1 --seed 42 --but 'until 2s'");
 }
 
 async function checkPicture() {
   await bendsToItsOwnSide();
   await tellsBrokenRuleOnce();
-  await offersItsOwnCommand('--nodes=7', '--loss=0.1', '--until=2s');
+  await offersItsOwnCommand();
   await showsTimersAndTheMoment();
   for (const size of [LAPTOP, PHONE]) await showsLogs(size);
   await showsLeasesAndStamps();

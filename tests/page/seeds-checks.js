@@ -1,6 +1,6 @@
 // Checks that the page says only what holds for the seeds that it has run.
 /* exported checkSeeds */
-/* global inside, all, button, visible, film, player, live, until, expectTrue, expectEqual, openPage, pane, type, untilNextRun, LAPTOP */
+/* global inside, all, button, visible, film, player, live, until, expectTrue, expectEqual, openPage, reloadPage, pane, type, untilNextRun, LAPTOP */
 'use strict';
 
 /** The outcome of a lost message in a film. */
@@ -31,9 +31,23 @@ async function watchFailingSeed() {
   const seed = Number(inside('#seeds button').textContent);
   await untilNextRun(() => inside('#seeds button').click());
   expectEqual('the seed that plays', film().seed, seed);
-  expectTrue('its error, and no good verdict', /TypeError/.test(visible('#wrong')?.textContent) && !/✓/.test(inside('#outcome').textContent));
+  expectTrue('its error', /TypeError/.test(visible('#wrong')?.textContent));
+  expectTrue(`its own verdict, found ${inside('#outcome').textContent}`, /✕.*fails/.test(inside('#outcome').textContent));
   await untilNextRun(() => button('Another seed').click());
   expectEqual('the next seed', film().seed, seed + 1);
+}
+
+/** Code that fails with the scenario's own seed gets its summary too, and its run after a reload. */
+async function tryCodeThatAlwaysFails() {
+  await openPage('', LAPTOP);
+  button('Write a protocol').click();
+  await until('the run', () => film());
+  await type('#code', pane('#code').text.replace('this.done(op);', 'null.y;'));
+  const summary = await summaryOfSeeds();
+  expectTrue(`200 failures, found ${summary}`, summary.includes('0 as expected, 200 not'));
+
+  await reloadPage();
+  await until('the run up to its error', () => film() && /TypeError/.test(visible('#wrong')?.textContent));
 }
 
 /** Most other seeds do not send the message that was lost. */
@@ -60,6 +74,7 @@ async function checkSeeds() {
   localStorage.clear();
   await tryOnlyPlot();
   await watchFailingSeed();
+  await tryCodeThatAlwaysFails();
   await loseMessage();
   localStorage.clear();
 }

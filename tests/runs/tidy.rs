@@ -146,6 +146,7 @@ const READERS: &[(&str, &str)] = &[
     ("tui/code/", "reads the source of protocols"),
     ("tui/panes/mod.rs", "finds an entry in the scenario's source"),
     ("explain/speech.rs", "translates notation; a test of stories ties it to the crates that write it"),
+    ("program/worker.rs", "reads an error of serde_json, which has no code for a value that is too deep"),
 ];
 
 /// The files that search text which our own code has printed, because a released format has no field for it.

@@ -19,7 +19,8 @@
  * @property {boolean} isAllowed Whether the code may run. The code of a link may not, until the visitor presses the button.
  * @property {boolean} isOwn Whether the code is the visitor's own protocol, and not that of a link.
  *
- * @typedef {{ time?: number, question?: number, plays?: boolean }} Position Where a run opens, and whether it plays at once.
+ * @typedef {{ time?: number, question?: number, plays?: boolean, showsFailure?: boolean }} Position Where a run opens, whether it plays at once,
+ *   and whether it replaces the last run even if its code fails.
  */
 
 /** The scenario of an address that names none. */

@@ -8,7 +8,7 @@ const PLAYING_PAUSE = 1000;
 
 /** Returns the run of the texts in the editors, or `null` if they have a mistake. */
 async function runOfEdit() {
-  if (!page.showsEdit) await page.runEdited();
+  if (!page.showsEdit) await page.runEdited({ plays: true, showsFailure: true });
   return page.showsEdit ? page.stage.shown : null;
 }
 

@@ -223,8 +223,9 @@ class Page {
   }
 
   /** @param {Wish} wish @param {Position} position @param {Entry} entry */
-  async #open(wish, { time, question, plays }, entry) {
-    const runs = this.#coming = new Runs(wish);
+  async #open(wish, { time, question, plays, showsFailure }, entry) {
+    // An error while typing leaves the last run in view, if there is one. With a chosen seed, the visitor wants to see that run.
+    const runs = this.#coming = new Runs(wish, wish.code !== null && (showsFailure || wish.seed !== null || !this.stage.shown));
     const branch = await runs.open().catch(error => {
       runs.close();
       throw error;

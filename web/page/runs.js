@@ -28,11 +28,12 @@ const STOPPED = 'Stopped.';
 /** Maximum number of runs that a simulator keeps: `KEPT` in `web/src/desk.rs`. */
 const KEPT_RUNS = 8;
 
-/** @param {Wish} wish @param {string} text The scenario. @param {[number, number, string]} [now] The run, the time and the fault to inject. */
-function runRequest(wish, text, now) {
-  const { name, seed, variant, folder, deeds } = wish;
-  // An error while typing leaves the last run in view. With a chosen seed, the visitor wants to see that run.
-  const showsFailure = Boolean(folder) || (wish.code !== null && seed !== null);
+/**
+ * @param {Wish} wish @param {string} text The scenario. @param {boolean} showsFailure
+ * @param {[number, number, string]} [now] The run, the time and the fault to inject.
+ */
+function runRequest(wish, text, showsFailure, now) {
+  const { name, seed, variant, deeds } = wish;
   return { ask: 'run', name, text, seed, variant, program: codeOf(wish)?.name, shows_failure: showsFailure, deeds: deeds.map(({ entry }) => entry), now };
 }
 
@@ -53,6 +54,7 @@ class Runs {
   /** @type {string | null} The reason why injected faults of the wish are missing. */
   misfit = null;
   #wish;
+  #showsFailure;
   /** @type {Start} */
   #start;
   #simulator;
@@ -61,11 +63,11 @@ class Runs {
   #downloads = new AbortController();
   #newestRun = 0;
 
-  /** All code starts here. @param {Wish} wish */
-  constructor(wish) {
+  /** All code starts here. @param {Wish} wish @param {boolean} showsFailure Whether a run whose code fails is shown up to there, and not refused. */
+  constructor(wish, showsFailure) {
     const code = codeOf(wish);
     if (code && !wish.isAllowed) throw new Error('The code of this link may not run yet.');
-    this.#wish = wish;
+    [this.#wish, this.#showsFailure] = [wish, showsFailure];
     this.#start = code ? receive => sandboxFor(code).start(code, receive) : startBuiltIn;
     this.#simulator = new Simulator(this.#start);
   }
@@ -116,7 +118,7 @@ class Runs {
     counter.onCounted = (done, seeds) => { [seed, task.doing] = [`Seed ${done}: `, `Running seed ${done + 1} of ${seeds} ..`]; };
     this.#counters.add(counter);
     try {
-      return await awaited(task, counter.ask(runRequest(branch.wish, branch.text)).then(({ run }) => counter.ask({ ...request, run })));
+      return await awaited(task, counter.ask(runRequest(branch.wish, branch.text, true)).then(({ run }) => counter.ask({ ...request, run })));
     } catch (error) {
       if (error instanceof Error && error.message !== STOPPED) error.message = seed + error.message;
       throw error;
@@ -162,7 +164,7 @@ class Runs {
   async #run(wish, now) {
     const text = wish.text ?? this.branches[0]?.text ?? await this.#builtInText(wish.name);
     /** @type {Made} */
-    const made = await this.#simulator.ask(runRequest(wish, text, now));
+    const made = await this.#simulator.ask(runRequest(wish, text, this.#showsFailure, now));
     this.#newestRun = made.run;
     // The scenario with the injected faults has no variants any more.
     const { variants } = this.branches[0] ?? made;

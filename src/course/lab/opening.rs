@@ -105,9 +105,13 @@ fn named_arrival(trace: &Trace, row: &Row) -> Option<EventId> {
         .then_some(arrival)
 }
 
-/// Returns whether an event starts a handler that neither changes the state nor has a further event.
+/// Returns whether an event starts a handler that neither changes the state nor has a further event. A client's request does not count,
+/// because a server is right to ignore a repeated one.
 fn is_ignored(session: &mut dyn Session, event: EventId) -> bool {
     let trace = session.trace();
+    if trace.record(event).cause().is_some_and(|cause| is_at_client(trace, cause)) {
+        return false;
+    }
     let is_alone = trace.next(event).is_none_or(|next| trace.handler_of(next) != event);
     is_alone && trace.handler_of(event) == event && session.changes(event).is_empty()
 }

@@ -467,7 +467,7 @@ fn interrupted(arguments: &[&str], ready: impl FnOnce(&mut std::process::Child))
 fn an_interrupted_command_reports_its_progress() {
     use std::io::Read;
     // It is not visible from outside when these commands start to work, but an earlier interrupt ends them in the same way.
-    let seeds = ["--seeds", "0..200000"];
+    let seeds = ["--seeds", "0..100000"];
     for command in [&["sweep", "raft/nemesis"][..], &["compare", "raft/nemesis", "raft/leader-crash"]] {
         let (code, said) = interrupted(&[command, &seeds].concat(), |_| {
             std::thread::sleep(std::time::Duration::from_millis(500));

@@ -61,7 +61,7 @@ class Watcher {
     this.list(origin.scenario);
     field('seed').value = String(origin.seed ?? '');
     const isStory = origin.scenario !== wish.name;
-    const runs = this.#coming = new Runs(wish);
+    const runs = this.#coming = new Runs(wish, true);
     try {
       const branch = await runs.open();
       if (runs !== this.#coming) return;

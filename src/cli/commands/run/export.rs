@@ -154,7 +154,11 @@ fn export_page(
         from,
     });
     if prepared.log().is_none() {
-        film.set_command(for_others(&prepared.command("view", &[])));
+        let command = match &run.until {
+            Some(until) => prepared.command_with_new_end("view", &["--but", &format!("until {until}")]),
+            None => prepared.command("view", &[]),
+        };
+        film.set_command(for_others(&command));
     }
     write_to(&invocation.inputs, run.out.as_deref(), |out| Ok(page(&film, diagram, &mut out.clone())?))
 }
