@@ -37,7 +37,7 @@ async function watchFailure() {
   await until('the editor', () => visible('.cm-content'));
   await expectAccessible('the hand-out');
   expectEqual('the tests of the skeleton', await pressTests(), '0 of 5 tests passed.');
-  expectTrue('a diagram', /The steps around e\d+.*\n +a +s +b\n/.test(visible('#results [open] pre').textContent));
+  expectTrue('a diagram', /The steps around e\d+.*\n +true s +a +s +b\n/.test(visible('#results [open] pre').textContent));
   await expectAccessible('the tests');
   visible('#results [open] button').click();
   await until('the picture', () => visible('.node'));
@@ -72,7 +72,7 @@ async function watchStory(solution) {
 /** Checks that a failed proof shows its state and a hint, and that the hand-out leads to the language. */
 async function askForProof() {
   await openAssignment('invariant');
-  expectTrue('the help', /NODES AND MESSAGES/.test(await (await fetch(inside('#handout a[href*=invariants]').href)).text()));
+  expectTrue('the help', /VALUES OF A NODE OR A MESSAGE/.test(await (await fetch(inside('#handout a[href*=conditions]').href)).text()));
   await pressTests();
   all('#results button').findLast(found => found.textContent === 'pessimist prove --hint').click();
   await until('the hint', () => /NOT INDUCTIVE[^]*HINT/.test(inside('#results').textContent), TESTS_SECONDS);

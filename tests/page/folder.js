@@ -36,7 +36,7 @@ async function watchKeyError(solution) {
   inPage('watcher.stage.shown.player').goTo(6e6);
   const shown = inside('#player').textContent;
   expectTrue('the error at the end', /ends with an error[^]*KeyError/.test(inside('.ending').textContent));
-  expectTrue(`no verdict about the end, found ${shown}`, !/ReliableDelivery|nothing more can happen/i.test(shown));
+  expectTrue(`no verdict about the end, found ${shown}`, !/[✓✕] ReliableDelivery|nothing more can happen/i.test(shown));
 }
 
 /** @param {string} solution */
@@ -113,13 +113,13 @@ async function checkFolder() {
   await typeDuringEndlessLoop(solution);
   await watchKeyError(solution);
   await addCopy(solution);
-  await resetManyTimes(solution);
   await weakenGivenScenario();
 
   await type('#code', solution + NEW_SYNTAX);
   await pressTests();
   await withFullStorage(resetWithFullStorage);
   const archive = await downloadArchive();
+  await resetManyTimes(solution);
   await repeatScript();
   return { archive: [...archive], newSyntax: NEW_SYNTAX };
 }
