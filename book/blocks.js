@@ -5,14 +5,14 @@
 /** The blocks that have commands with their output. */
 const CONSOLES = 'code.language-console, code.language-shell-session';
 
-/** The columns before a sentence of the tool: the time and mark of an event, the mark of a question or summary, or a verdict. */
-const LEAD = /^(?: +\d+\.\d+ {2}[ !*] {2}| {9}[?:] {2}| {2}(?:held|shown|BROKEN) {2,})(?=\S)/;
+/** The columns before the sentence of a verdict. */
+const VERDICT = /^ {2}(?:held|shown|BROKEN) {2,}(?=\S)/;
 
-/** The name of an event at the right edge of a story. */
-const EVENT = / +(e\d+|\[[\d,]+ events?\])$/;
+/** The columns before the sentence in a row of a diagram: its event, its time and its lanes. */
+const LANES = /^(?: *e\d+)? +(?:\d+\.\d+)?[^\p{L}\d]*[│┊░●○■◀▶×!~] {2,}(?=[\p{L}\d"?[(])/u;
 
-/** The width of a story, in characters. */
-const STORY_COLUMNS = 80;
+/** The columns before a further line of a sentence, in which nothing happens. */
+const QUIET = /^[ │┊░]*$/;
 
 /**
  * Hides swipes and arrow keys from mdBook, which would open its sidebar or go to another chapter.
@@ -37,10 +37,10 @@ function entriesOf(output) {
   const entries = [];
   for (const line of output.split('\n')) {
     const last = entries.at(-1);
-    if (last?.lead && line.search(/\S/) === last.lead.length && !LEAD.test(line)) {
+    if (last?.lead && line.length > last.lead.length && QUIET.test(line.slice(0, last.lead.length))) {
       last.lines.push(line);
     } else {
-      entries.push({ lead: LEAD.exec(line)?.[0] ?? '', lines: [line] });
+      entries.push({ lead: (VERDICT.exec(line) ?? LANES.exec(line))?.[0] ?? '', lines: [line] });
     }
   }
   return entries;
@@ -49,13 +49,11 @@ function entriesOf(output) {
 /** Returns the node that shows an entry. If it is a sentence, book.css can wrap it anew. @param {{ lead: string, lines: string[] }} entry */
 function nodeOf({ lead, lines }) {
   const [first, ...others] = lines;
-  const event = first.length === STORY_COLUMNS ? EVENT.exec(first) : null;
-  const start = first.slice(lead.length, event?.index);
-  const hasColumns = [start, ...others].some(line => /\S {2,}\S/.test(line));
-  if (!lead || hasColumns) return lines.join('\n');
+  if (!lead) return first;
 
-  const rest = others.map(line => `\n${line}`).join('');
-  return span('sentence', span('lead', lead), start, span('event', event?.[0] ?? ''), rest);
+  const rest = others.flatMap(line => ['\n', span('quiet', line.slice(0, lead.length)), line.slice(lead.length)]);
+  const words = [first.slice(lead.length), ...rest];
+  return VERDICT.test(lead) ? span('sentence', span('lead', lead), ...words) : span('row', lead, span('sentence', ...words));
 }
 
 /** Marks the sentences in the output of a console block. Its text stays the same. @param {Element} code */

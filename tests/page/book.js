@@ -13,6 +13,8 @@ const LEAST_BLOCK_TEXT = 0.85;
 const FIRST_RESULTS = {
   consensus: 'raft/paxos', Raft: 'raft/leader-crash', '2PC': 'transactions/two-phase-commit', 'vector clock': 'order/vector-clocks',
   Lamport: 'order/lamport', CAP: 'replication/cap', 'happens-before': 'order/lamport', 'split brain': 'raft/two-leaders',
+  RPC: 'start/done-once', 'causal consistency': 'broadcast/causal', fencing: 'time/lease-and-pause', 'atomic broadcast': 'broadcast/total-order',
+  'read repair': 'replication/quorum',
 };
 
 /** @param {string} path @param {number[]} size */
