@@ -37,7 +37,8 @@ function entriesOf(output) {
   const entries = [];
   for (const line of output.split('\n')) {
     const last = entries.at(-1);
-    if (last?.lead && line.length > last.lead.length && QUIET.test(line.slice(0, last.lead.length))) {
+    // The summary of a gap has no full stop, so the next sentence must not join it.
+    if (last?.lead && !last.lead.includes('~') && line.length > last.lead.length && QUIET.test(line.slice(0, last.lead.length))) {
       last.lines.push(line);
     } else {
       entries.push({ lead: (VERDICT.exec(line) ?? LANES.exec(line))?.[0] ?? '', lines: [line] });
