@@ -2,6 +2,8 @@
 //!
 //! A slip in a condition often makes it true for ever: a comparison whose field no node has at that moment is never false. So each
 //! comparison and each premise has requirements. If a requirement comes up and is never met, the condition has judged nothing.
+//!
+//! We do not demand that each part has been both true and false, because many correct invariants have a part that is never false.
 
 use crate::evaluation::Evaluation;
 use crate::known::Facts;

@@ -5,6 +5,10 @@
 //!
 //! A test also stores a fault model (`model`). If its run no longer fails, it hunts for the bug in that model (`retest`).
 //! If it passes, it names the handlers of its failing run that no longer run (`handlers`).
+//!
+//! A skipped step is only a note, because a correct fix often removes the very message that did the harm. But a run that passes cannot tell a
+//! fix from a new name or another timeout, and so the hunt follows. It has a fixed seed, and ten times the events that found the bug, between
+//! 100,000 and a million. A test without a model is not judged if most of it is skipped, except in grading, where marks must not change.
 
 mod handlers;
 mod model;

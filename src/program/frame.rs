@@ -2,6 +2,10 @@
 //!
 //! Python converts pickles in C, with their tuples and sets, so its library does no work for each item. The book's page "The format for
 //! programs" describes questions and answers. This module writes questions, and [`crate::pickle`] reads answers.
+//!
+//! To convert values to JSON would take longer than all the rest of a step. `marshal` is as fast as a pickle, but its format may change, and it
+//! cannot write a student's classes. A state travels whole, because a list of its changes would lose the order of dicts, and the objects that
+//! two places share. The simulator reads pickles as data, and executes nothing.
 
 use crate::changes::{self, Form, Keeps};
 use crate::conditions::Call;

@@ -2,6 +2,9 @@
 //!
 //! The modules in `languages/python/inquiry` find the answer inside an instance of the program. They name the steps that they need, and
 //! these are asked again. Each must give its earlier result, so what an answer shows is what the run did.
+//!
+//! Only Python has the syntax tree and the values, and the simulator sends the modules, so a student's library stays one file. Hooks in a copy of
+//! each function report its lines, because `sys.settrace` shows no operands. An answer never calls a guard wrong: the run cannot show that.
 
 use crate::Program;
 use crate::answer::Answer;

@@ -2,6 +2,10 @@
 //
 // As in the terminal, two interpreters with different orders of sets take part: one carries out the steps, and one repeats them.
 // A third one runs the tests that are scripts.
+//
+// They are reset between two versions of the code, because starting one takes a second or more, and Pyodide's snapshots are private.
+// Two uses of Pyodide are undocumented. It loads its files through a `fetch` of ours, because the sandbox has no network. And its interrupt buffer is
+// an object that reads the clock, because shared memory needs headers that a static site cannot set. `tests/page/assignment.js` tests both.
 /* exported startPython */
 'use strict';
 

@@ -1,4 +1,7 @@
 //! Explains why a run failed: the broken expectation, the shortest story, and the causes as far as the teacher's hints allow them.
+//!
+//! `deviation.rs` chooses the step that the diagram is drawn around, and `missing.rs` asks `why-not`. For the commands below the report,
+//! `opening.rs` chooses the debugger's step, and `questions.rs` the questions.
 
 use super::deviation::{first_deviation, wrong_step};
 use super::manner::Manner;

@@ -2,6 +2,9 @@
 //!
 //! They choose the culprits of a violation (`violation.rs`), the faults that the event needs (`needed.rs`), the events that decide it
 //! (`deciding/`, `causes.rs`), and the origins of its value (`origins/`).
+//!
+//! A replay finds quorums and waits in any protocol, but only the events that suffice. A stale read replays without the write that it misses, and
+//! a retransmission without the lost first message.
 
 mod all;
 mod attempts;

@@ -1,5 +1,7 @@
 //! Finishes the judgement of a run. `run`, `sweep`, `compare`, `diff`, `shrink`, the debugger and the page all call
 //! [`Repeatable::finish`], so a run has the same outcome in each of them.
+//!
+//! A sweep lets a run go on only for its required claims, because the plot cannot change the outcome, and each longer run costs time.
 
 use super::too_short::{NamedClaim, Repeatable, has_had_time};
 use super::{EndedRun, Purpose, RunFailure, Scorecard, Vigilance, guarantees, has_checked_nothing, is_endless};

@@ -1,6 +1,8 @@
 //! The early end of a scenario's workload.
 //!
 //! Most bugs need few operations. Further ones cost events, repair damage, and make every state look new. So some walks end the workload.
+//!
+//! The price is up to twice the time for bugs that need late operations.
 
 use super::Draws;
 use super::find::Confirmation;

@@ -15,6 +15,9 @@
 //! `reason` has the rules that each smaller run must meet, and `model` those for its faults. All limits count work and not time, so that the result is the same everywhere.
 //!
 //! Step 5 exists because a reader takes each fault of the result for a cause.
+//!
+//! Each result must pass with the correct protocol, if one is known. Otherwise any protocol would "fail" to converge in a run that is cut short.
+//! For a student's protocol, the result keeps all that a correct one might need, so it is longer.
 
 mod control;
 mod deadlock;

@@ -3,6 +3,8 @@
 //! A handler cannot be suspended. Instead, it calls [`let_others_run`], which continues the next run on top of the same stack. When each
 //! run waits in a handler, the round is over: the calls return, the innermost first, and each run pauses after its current event. Runs
 //! share nothing, so their results are those of [`Runner::judge`].
+//!
+//! Threads would need a switch for each step. Coroutines need unsafe code, and do not exist in WebAssembly.
 
 use super::runner::{CheckedRun, Failure, Runner};
 use std::cell::{Cell, RefCell};

@@ -6,6 +6,8 @@
 //!
 //! A deletion or a command has no value to change. It is left out instead, and named if the answer is then another,
 //! although the question comes at the same time and as many messages are lost.
+//!
+//! To mark values instead would slow down every run, and could not see into programs.
 
 mod guesses;
 mod rivals;

@@ -8,6 +8,10 @@
 //! - The nodes must do the same whether their clocks stand still or race. So a program may print the time, but not act on it.
 //!
 //! A failure without such a script is shrunk as a scenario, in which timers keep their durations.
+//!
+//! To keep the order of timers would not be enough, because the mistake can be a wrong duration or a missing timer. The rule is only for a protocol
+//! without a known correct form. It does not apply to Raft's five properties, which must hold with any timing, to a client's retries and timeouts,
+//! or to timers that the scenario itself lets expire.
 
 use super::super::reason::{PreparedScenario, Reason};
 use super::Case;

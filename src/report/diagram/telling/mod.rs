@@ -6,6 +6,9 @@
 //! | `draft` | puts each caption into the row of its step, and finds the gaps |
 //! | `tables` | writes states and quantities as tables |
 //! | `../cells/page` | paints the rows |
+//!
+//! A row with a sentence stays at its own time, while others move up to share a row. A short lesson gets details only up to 45 lines, so that they
+//! do not bury its point. Other stories get 60 lines, and the steps that decide a failure 80. No mark of a failure stands above a question.
 
 mod draft;
 pub(super) mod selection;

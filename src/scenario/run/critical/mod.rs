@@ -8,6 +8,9 @@
 //! A step that changes nothing is not called critical. Mostly it is a bystander's, and merely the first after some deadline.
 //!
 //! Clients keep their planned requests in a calm end. Otherwise the first request that meets earlier damage would be blamed for it.
+//!
+//! A calm end delays a message on an ordered link only briefly, because a blocked link is a partition, and a failure detector may then repair
+//! the damage.
 
 mod aftermath;
 

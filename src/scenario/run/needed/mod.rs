@@ -5,6 +5,8 @@
 //! for the consequences. A fault is *needed* if the outcome does not happen without it.
 //!
 //! If two faults would each be enough, neither is needed. One of them is then named as *replaceable*.
+//!
+//! If the run is too long to repeat, no fault is named as a cause.
 
 pub mod guess;
 mod messages;
