@@ -138,8 +138,9 @@ mod tests {
                 let readings = (0..draws).map(|draw| Reading::exact(exponential((*experiment, run, draw))));
                 Vec::from_iter(readings).repeat(copies)
             };
-            let bounds = Distribution::from_runs((0..runs).map(run)).quantile(thousandths).unwrap().bounds.unwrap();
-            (bounds.low..=bounds.high).contains(&true_quantile(thousandths))
+            let bounds = Distribution::from_runs((0..runs).map(run)).quantile(thousandths).unwrap().bounds;
+            // An experiment that gives no interval counts as a miss.
+            bounds.is_some_and(|it| (it.low..=it.high).contains(&true_quantile(thousandths)))
         };
         (0..400).filter(covers).count()
     }
