@@ -67,7 +67,8 @@ class Runs {
   constructor(wish, showsFailure) {
     const code = codeOf(wish);
     if (code && !wish.isAllowed) throw new Error('The code of this link may not run yet.');
-    [this.#wish, this.#showsFailure] = [wish, showsFailure];
+    this.#wish = wish;
+    this.#showsFailure = showsFailure;
     this.#start = code ? receive => sandboxFor(code).start(code, receive) : startBuiltIn;
     this.#simulator = new Simulator(this.#start);
   }
