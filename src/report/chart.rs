@@ -8,7 +8,7 @@ const STEPS: f64 = 4.0;
 /// Tolerance for rounding errors, as a part of a step.
 const SLACK: f64 = 1e-6;
 
-/// Minimum ratio of the largest value to the smallest for a logarithmic axis. Our choice: the small ones would otherwise share a place.
+/// Minimum ratio of the largest value to the smallest for a logarithmic axis. Our choice: on a linear axis, the small values would overlap.
 const LOGARITHMIC_FROM: f64 = 30.0;
 
 /// Returns whether values from `low` to `high` need a logarithmic axis.

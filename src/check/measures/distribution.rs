@@ -33,7 +33,7 @@ struct Sample {
 
 #[derive(Clone, Debug, Default)]
 pub struct Distribution {
-    /// The smallest comes first.
+    /// The values of all runs, in ascending order.
     samples: Vec<Sample>,
     /// The number of values of each run that has some.
     sizes: Vec<usize>,

@@ -119,7 +119,7 @@ impl Lab {
         lines.extend(report.lines);
         lines.extend(skipped_faults(scenario, opened));
 
-        // What was tried decides something only if the run is not stuck after all, or if it has found the step to open.
+        // The longer runs matter only if one of them reaches the goal, or if they have found the step at which the debugger opens.
         let decides =
             |it: &Recovery| *it == Recovery::StillPossible || it.step().is_some() && it.step() == report.step;
         lines.extend(recovery.filter(decides).map(Recovery::summary).unwrap_or_default());

@@ -1,4 +1,4 @@
-//! What a reason says about its events: their roles, and the changes that may decide a failure.
+//! The notes beside the events of a reason: their roles, and the changes that may decide a failure.
 
 use super::Reason;
 use super::fields::takes_back;

@@ -1,4 +1,4 @@
-//! What a comparison keeps of one run, and the rows that it makes of many.
+//! The measured values of each run in a comparison, and the rows that summarise them.
 
 use super::Named;
 use super::outcomes::Checked;

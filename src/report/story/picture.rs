@@ -39,6 +39,7 @@ impl TerminalStory<'_> {
         let mut drawing = Drawing::for_story(self.scenario, session.as_mut(), failures);
         let mut beats = Vec::from_iter(tables::of_snapshot(trace));
         beats.extend(story.beats());
+
         if let Some(table) = tables::of_estimates(trace) {
             let first =
                 trace.facts().find(|(.., fact)| matches!(fact, Fact::ClockEstimated { .. })).map(|(event, ..)| event);
@@ -53,6 +54,7 @@ impl TerminalStory<'_> {
                 .for_each(|it| it.importance = Importance::Detail);
             beats.push(table);
         }
+
         for chart in reasons {
             // The author of a lesson has chosen its words. Elsewhere, only a message may show the deciding value.
             if intro(self.scenario).is_none() {
@@ -61,6 +63,7 @@ impl TerminalStory<'_> {
             add_reason(trace, chart, secret_until, &mut beats);
         }
         beats.extend(culprits);
+
         let first_turn = beats.iter().position(|beat| beat.importance > Importance::Hinge).unwrap_or(beats.len());
         let importance = if reasons.is_empty() { Importance::Hinge } else { Importance::TurningPoint };
         beats.splice(first_turn..first_turn, drawing.state_tables().map(|tables| Beat { importance, ..tables }));

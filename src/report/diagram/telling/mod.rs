@@ -56,7 +56,7 @@ impl Room {
     }
 }
 
-/// What a diagram shows, and in how much room.
+/// The content of a diagram, and the space that it may use.
 pub struct Script<'a> {
     /// The most important one comes first.
     pub beats: &'a [Beat],
