@@ -11,6 +11,7 @@ mod contract;
 mod copy_on_write;
 mod ctx;
 mod derived;
+mod durations;
 mod erased;
 mod exclusion;
 mod fact;

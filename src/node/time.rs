@@ -5,11 +5,11 @@
 //!
 //! A [`Stamp`] is a time that a protocol gives to an event, for example by a logical clock.
 
+use crate::durations::{parse_nanos, write_nanos};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::fmt;
 use std::ops::{Add, Sub};
 use std::sync::Arc;
-use std::time::Duration;
 
 /// A point in true time, in nanoseconds since the run began.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -116,7 +116,7 @@ macro_rules! span {
         impl fmt::Display for $span {
             /// Prints the span as in a scenario, such as `1s 500ms`.
             fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-                humantime::format_duration(Duration::from_nanos(self.0)).fmt(f)
+                write_nanos(self.0, f)
             }
         }
 
@@ -154,61 +154,6 @@ macro_rules! span {
 
 span!(SimSpan);
 span!(LocalSpan);
-
-/// Reads a duration and returns it in nanoseconds. It accepts everything that humantime accepts, also with a decimal fraction in the last
-/// number, such as `1.5ms` or `2 days 0.5s`. And it accepts hours, minutes and seconds as a clock shows them, such as `2d07:15:00.169`.
-fn parse_nanos(text: &str) -> Result<u64, String> {
-    let refusal = || match text.split(',').collect::<Vec<_>>().as_slice() {
-        [whole, fraction] if parse_nanos(&format!("{whole}.{fraction}")).is_ok() => {
-            format!("a decimal number needs a point, not a comma: write \"{whole}.{fraction}\"")
-        }
-        _ if text.contains(':') => {
-            format!("{text:?} is not a duration; write hours:minutes:seconds, such as \"07:15:00\" or \"2d07:15:00\"")
-        }
-        _ => format!("{text:?} is not a duration; write a number and a unit, such as \"150ms\", \"2s\" or \"500us\""),
-    };
-    let nanos = if text.contains(':') { clock_nanos(text) } else { unit_nanos(text) };
-    u64::try_from(nanos.ok_or_else(refusal)?)
-        .map_err(|_| format!("{text:?} is too long: a duration is at most 584 years"))
-}
-
-/// Reads numbers with units, such as `2 days 1.5s`.
-fn unit_nanos(text: &str) -> Option<u128> {
-    let whole = |text: &str| match humantime::parse_duration(text.trim()) {
-        Ok(duration) => Some(duration.as_nanos()),
-        // The caller refuses this number as too long.
-        Err(humantime::DurationError::NumberOverflow) => Some(u128::from(u64::MAX) + 1),
-        Err(_) => None,
-    };
-    let Some((before, after)) = text.split_once('.') else { return whole(text) };
-    // Only the last number has a fraction, so everything before that number consists of whole ones.
-    let earlier = before.trim_end_matches(|c: char| c.is_ascii_digit());
-    let unit = after.trim_start_matches(|c: char| c.is_ascii_digit());
-    let unit_nanos = whole(&format!("1{}", unit.trim())).filter(|_| unit.trim().chars().all(char::is_alphabetic))?;
-    let earlier_nanos = if earlier.trim().is_empty() { 0 } else { whole(earlier)? };
-    Some(earlier_nanos + decimal(&before[earlier.len()..], &after[..after.len() - unit.len()], unit_nanos)?)
-}
-
-/// Reads the time that a clock shows, such as `07:15:00.169`, perhaps with days before it.
-fn clock_nanos(text: &str) -> Option<u128> {
-    const SECOND: u128 = 1_000_000_000;
-    let is_clock = |c: char| c.is_ascii_digit() || c == ':' || c == '.';
-    let (days, clock) = text.trim().split_at(text.trim().trim_end_matches(is_clock).len());
-    let days = if days.is_empty() { 0 } else { unit_nanos(days).filter(|days| days % (86_400 * SECOND) == 0)? };
-    let [hours, minutes, seconds] = clock.split(':').collect::<Vec<_>>().try_into().ok()?;
-    let (seconds, fraction) = seconds.split_once('.').unwrap_or((seconds, "0"));
-    let below = |text: &str, limit: u64| text.parse::<u64>().ok().filter(|number| *number < limit);
-    let minutes = u128::from(below(hours, 10_000_000)?) * 60 + u128::from(below(minutes, 60)?);
-    below(seconds, 60)?;
-    Some(days + minutes * 60 * SECOND + decimal(seconds, fraction, SECOND)?)
-}
-
-/// Returns a decimal number of units. The fraction has at most nine digits.
-fn decimal(whole: &str, fraction: &str, unit: u128) -> Option<u128> {
-    let (whole, digits) = (u128::from(whole.parse::<u64>().ok()?), fraction.len() as u32);
-    let fraction = u128::from(fraction.parse::<u32>().ok().filter(|_| digits <= 9)?);
-    Some(unit * whole + unit * fraction / 10u128.pow(digits))
-}
 
 /// The reading of a logical clock, or of a hybrid clock that stays close to the time of day.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
