@@ -261,7 +261,7 @@ fn a_folder_with_an_earlier_library_gets_answers_about_lines() {
     needs_python!();
     let folder = ordered("old");
     let expected = ask(&folder, 0, "why-not", &["main.py:16"]);
-    folder.write("pessimist.py", &read("tests/released/5d69c6e8/programs/python/pessimist.py"));
+    folder.write("pessimist.py", &read("tests/released/7f031d1e/programs/python/pessimist.py"));
     assert_eq!(ask(&folder, 0, "why-not", &["main.py:16"]), expected);
 }
 

@@ -1,4 +1,7 @@
 //! The folders that teachers and students have made with earlier releases keep their results.
+//!
+//! A program runs with today's library, so the samples have an earlier one only for each form of the wire: the lines of `902e2c5a` in
+//! each language, and the frames of `7f031d1e` in Python.
 
 use super::{Folder, assert_has};
 use std::path::Path;
@@ -11,7 +14,7 @@ fn samples(release: &str, test: &str) -> Folder {
     folder
 }
 
-fn runs_with_its_own_library(language: &str, releases: &[&str]) {
+fn keeps_its_digest(language: &str, releases: &[&str]) {
     let program = format!("programs/{language}");
     let scenario = format!("{program}/scenarios/crashes.ron");
     for release in releases {
@@ -23,15 +26,15 @@ fn runs_with_its_own_library(language: &str, releases: &[&str]) {
 #[test]
 fn programs_in_python_keep_their_digests() {
     pessimist_testing::needs_python!();
-    runs_with_its_own_library("python", &["902e2c5a", "1f3d7a72", "1507f5c2", "d8c6480b", "5d69c6e8", "7f031d1e"]);
+    keeps_its_digest("python", &["902e2c5a", "1f3d7a72", "1507f5c2", "d8c6480b", "5d69c6e8", "7f031d1e"]);
 }
 
 #[test]
 #[ignore = "needs Node.js, Go and Java"]
 fn programs_in_other_languages_keep_their_digests() {
-    runs_with_its_own_library("javascript", &["902e2c5a", "1f3d7a72"]);
-    runs_with_its_own_library("java", &["902e2c5a", "1f3d7a72"]);
-    runs_with_its_own_library("go", &["902e2c5a", "1f3d7a72", "d1dc06ca"]);
+    keeps_its_digest("javascript", &["902e2c5a", "1f3d7a72"]);
+    keeps_its_digest("java", &["902e2c5a", "1f3d7a72"]);
+    keeps_its_digest("go", &["902e2c5a", "1f3d7a72", "d1dc06ca"]);
 }
 
 #[test]
@@ -54,8 +57,6 @@ fn an_assignment_with_a_script_is_graded_into_its_stored_marks() {
     let folder = samples("d1dc06ca", "marks");
     folder.expect(0, &["assignment", "check", "store", "--quick"]);
 
-    // The student got the same library as the teacher, so the samples have it only once.
-    folder.write("class/right/pessimist.py", &folder.read("store/python/pessimist.py"));
     let story = folder.expect(0, &["run", "class/right/scenarios/crashes.ron", "--program", "class/right"]);
     assert_has(&story, &["digest c2e2767489f25691"]);
     folder.expect(0, &["test", "class/right", "--only", "no answer is wrong"]);
@@ -70,11 +71,6 @@ fn an_assignment_with_a_script_is_graded_into_its_stored_marks() {
 #[ignore = "takes seconds"]
 fn a_hunt_keeps_its_find_and_a_class_its_adjustments() {
     let folder = samples("1507f5c2", "marks");
-    // The samples have the library only once.
-    for program in ["hunt", "lattice/python", "class/right", "class/slip"] {
-        folder.write(&format!("{program}/pessimist.py"), &folder.read("programs/python/pessimist.py"));
-    }
-
     assert_has(&folder.expect(0, &["run", "hunt/found.ron", "--program", "hunt"]), &["digest 3c06144f527231e1"]);
     folder.expect(0, &["assignment", "check", "lattice", "--quick"]);
 
@@ -84,19 +80,10 @@ fn a_hunt_keeps_its_find_and_a_class_its_adjustments() {
     assert!(!folder.0.join("marks/kept").exists(), "the stored files count as edited");
 }
 
-/// Returns the samples of `d8c6480b`, with the library in each program's folder. The samples have it only once.
-fn samples_with_a_regression_test(test: &str) -> Folder {
-    let folder = samples("d8c6480b", test);
-    for program in ["ring/buggy", "ring/fixed", "locks/python", "class/right", "class/slip"] {
-        folder.write(&format!("{program}/pessimist.py"), &folder.read("programs/python/pessimist.py"));
-    }
-    folder
-}
-
 #[test]
 fn a_regression_test_a_plot_and_a_snapshot_keep_their_results() {
     pessimist_testing::needs_python!();
-    let folder = samples_with_a_regression_test("ring");
+    let folder = samples("d8c6480b", "ring");
 
     let regression_test = "ring/scenarios/second-token.ron";
     assert_has(&folder.expect(1, &["run", regression_test, "--program", "ring/buggy"]), &["have a token"]);
@@ -112,7 +99,7 @@ fn a_regression_test_a_plot_and_a_snapshot_keep_their_results() {
 #[test]
 #[ignore = "takes seconds"]
 fn inherited_tests_and_extensions_keep_their_marks() {
-    let folder = samples_with_a_regression_test("marks");
+    let folder = samples("d8c6480b", "marks");
 
     let grade = "grade class/slip --assignment ./locks --secret a-secret-for-this-sample --roster students.csv";
     let mut words = Vec::from_iter(grade.split(' '));
@@ -124,16 +111,12 @@ fn inherited_tests_and_extensions_keep_their_marks() {
     assert!(!folder.0.join("marks/kept").exists(), "the stored files count as edited");
 }
 
-/// Returns the samples of a release whose ring, assignment and class are those of `d8c6480b`, with a newer library.
+/// Returns the samples of a release whose ring, assignment and class are those of `d8c6480b`.
 fn samples_with_an_earlier_class(release: &str, test: &str) -> Folder {
     let folder = samples(release, test);
     let earlier = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/released/d8c6480b");
     for part in ["ring/buggy", "ring/fixed", "locks", "class"] {
         pessimist_testing::copy_folder(&earlier.join(part), &folder.0.join(part));
-    }
-
-    for program in ["ring/buggy", "ring/fixed", "locks/python", "class/right", "class/slip", "marks/replays/slip"] {
-        folder.write(&format!("{program}/pessimist.py"), &folder.read("programs/python/pessimist.py"));
     }
     folder
 }
