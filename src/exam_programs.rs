@@ -28,6 +28,6 @@ pub mod examiner {
     pub fn serve(examiner: &Examiner) -> ExitCode {
         let mistakes = (examiner.mistakes)().into_iter().map(|(words, registry)| (words, registry.into())).collect();
         let solution = (examiner.solution)().into();
-        pessimist_course::examiner::serve(pessimist_course::examiner::Examiner { solution, mistakes })
+        pessimist_course::exam::examiner::serve(pessimist_course::exam::examiner::Examiner { solution, mistakes })
     }
 }

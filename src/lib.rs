@@ -78,10 +78,15 @@ pub mod node {
     pub use pessimist_node::{__Plain, __Serialize, __Wrapped, __serde_path};
 }
 
-/// Our protocols, to read and to run. A program can rely only on `store::Store`: the other types change with their protocols.
-///
-#[doc(inline)]
-pub use pessimist_protocols as protocols;
+pub mod protocols {
+    //! Our protocols, to read and to run. They need the feature `protocols`, apart from [`store`] and [`mutant`].
+    //!
+    //! A program can rely only on `store::Store`: the other types change with their protocols.
+
+    pub use pessimist_node::parts::{mutant, store};
+    #[cfg(feature = "protocols")]
+    pub use pessimist_protocols::*;
+}
 
 pub mod scenario {
     //! Scenario files, and the registry of the protocols that they can name.

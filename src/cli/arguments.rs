@@ -60,8 +60,10 @@ pub enum Command {
     /// Create a folder for an assignment or for a protocol of your own
     New(new::New),
     /// Run the tests of a protocol in Python, JavaScript, Go or Java
+    #[cfg(feature = "all-commands")]
     Test(test::Test),
     /// Test a node that was written for Maelstrom
+    #[cfg(feature = "all-commands")]
     #[command(disable_help_subcommand = true)]
     Maelstrom(maelstrom::Maelstrom),
     /// Run many seeds and list those that break a property
@@ -86,19 +88,24 @@ pub enum Command {
     /// Run a trace again and compare the two runs event by event
     Replay(replay::Replay),
     /// Check properties on the log of a real service
+    #[cfg(feature = "all-commands")]
     #[command(after_help = judge::AFTER_HELP)]
     Judge(judge::Judge),
     /// Check whether a history recorded elsewhere is linearizable
+    #[cfg(feature = "all-commands")]
     CheckHistory(check_history::CheckHistory),
     /// Count events and ordered pairs in a log with vector clocks
+    #[cfg(feature = "all-commands")]
     Stats(stats::Stats),
     /// Show how good your predictions are; nothing leaves this machine
     #[cfg(feature = "tui")]
     Scores(scores::Scores),
     /// Create or check an assignment of your own
+    #[cfg(feature = "all-commands")]
     #[command(disable_help_subcommand = true)]
     Assignment(assignment::Assignment),
     /// Grade a submission, or a folder of submissions
+    #[cfg(feature = "all-commands")]
     Grade(grade::Grade),
     /// Print completions for a shell
     Completions {
@@ -121,6 +128,7 @@ pub fn grammar() -> clap::Command {
 
 pub fn parse(words: impl IntoIterator<Item = OsString>) -> Result<Arguments, clap::Error> {
     let words = without_single_quotes(words.into_iter().collect());
+    #[cfg(feature = "all-commands")]
     maelstrom::refuse_typographic_dashes(&words)?;
     let matches = grammar().try_get_matches_from(&words);
     Arguments::from_arg_matches(&matches.map_err(|error| crate::tips::with_tips(error, &words))?)

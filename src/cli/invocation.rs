@@ -5,12 +5,12 @@ use crate::bin::OpenBin;
 use crate::error::CliError;
 use crate::files::service_log::ServiceLogOptions;
 use crate::files::source::InputFiles;
+use crate::left_out::unless_left_out;
 use crate::output::{CommandPrinter, message};
 use crate::program::ProgramOption;
 use crate::settings::Settings;
 use pessimist_check::Property;
 use pessimist_course::Sources;
-use pessimist_maelstrom::with_bin;
 use pessimist_program::with_program;
 use pessimist_scenario::Registry;
 use std::sync::{Arc, Once};
@@ -76,13 +76,16 @@ impl<'a> Invocation<'a> {
     /// Like [`Invocation::start_program`], for a command that also takes `--bin`.
     pub fn start(self, option: &BinOption) -> Result<Self, CliError> {
         let Some(named) = &option.bin else { return self.start_program() };
-        let open = OpenBin::exact(&self.inputs, named)?;
-        self.with_bin(Arc::new(open)).start_program()
+        unless_left_out!(MAELSTROM, {
+            let open = OpenBin::exact(&self.inputs, named)?;
+            self.with_bin(Arc::new(open)).start_program()
+        })
     }
 
     /// Adds the protocol `Maelstrom` with this node, which printed commands then name.
+    #[cfg(feature = "all-commands")]
     pub fn with_bin(mut self, open: Arc<OpenBin>) -> Self {
-        self.registry = with_bin(self.registry, &open.bin);
+        self.registry = pessimist_maelstrom::with_bin(self.registry, &open.bin);
         self.printer.bin = Some(open.named.clone());
         self.bin = Some(open);
         self

@@ -10,16 +10,20 @@
 //   and the browser
 
 #![warn(clippy::print_stderr, clippy::print_stdout, reason = "they panic if the stream is closed or full")]
+#![cfg_attr(not(feature = "all-commands"), allow(unused, reason = "the commands that are left out use the rest"))]
 
 mod arguments;
 mod assignment_choice;
 mod assumptions;
+#[cfg(feature = "all-commands")]
 mod bin;
 mod catalog;
 mod commands;
 mod error;
 mod files;
 mod invocation;
+#[cfg_attr(feature = "all-commands", allow(dead_code, reason = "this build refuses nothing"))]
+mod left_out;
 mod output;
 mod overview;
 mod prepared_run;
@@ -39,6 +43,8 @@ use catalog::{chapters, run_names};
 use commands::*;
 use error::CliError;
 use invocation::Invocation;
+#[cfg(not(feature = "all-commands"))]
+use left_out::bin;
 use output::message;
 use pessimist_course::Sources;
 use pessimist_scenario::Registry;
@@ -92,10 +98,11 @@ fn parse_and_execute(
     arguments: impl IntoIterator<Item = OsString>,
 ) -> Exit {
     let arguments: Vec<OsString> = arguments.into_iter().collect();
+    #[cfg(feature = "all-commands")]
     if let [_, first, rest @ ..] = &arguments[..]
-        && first == pessimist_course::CONFINED
+        && first == pessimist_grading::CONFINED
     {
-        message!("{}", pessimist_course::become_confined(rest));
+        message!("{}", pessimist_grading::become_confined(rest));
         return Exit::Wrong;
     }
 
@@ -127,9 +134,13 @@ fn parse_and_execute(
 
 /// Says what a command does, if it can take seconds without counting anything.
 fn work_of(command: &arguments::Command) -> Option<&'static str> {
+    const JUDGING: &str = "judging and explaining the run";
+
     use arguments::Command::*;
     match command {
-        Run(_) | Replay(_) | Judge(_) | Stats(_) | CheckHistory(_) => Some("judging and explaining the run"),
+        Run(_) | Replay(_) => Some(JUDGING),
+        #[cfg(feature = "all-commands")]
+        Judge(_) | Stats(_) | CheckHistory(_) => Some(JUDGING),
         Why(_) | WhyNot(_) => Some("looking for the reasons"),
         Diff(_) => Some("comparing the runs"),
         Shrink(_) => Some("repeating the run"),
@@ -158,7 +169,9 @@ fn dispatch(invocation: Invocation, command: Option<arguments::Command>, ascii: 
         Help { topic: None } => help::overview(),
         Help { topic: Some(topic) } => help::help(&invocation.start_program()?, &topic),
         New(new) => new::new(&invocation, &new),
+        #[cfg(feature = "all-commands")]
         Test(test) => test::test(&invocation, &test),
+        #[cfg(feature = "all-commands")]
         Maelstrom(maelstrom) => maelstrom::maelstrom(&invocation, &maelstrom),
         Sweep(sweep) => sweep::sweep(&invocation.start(&sweep.bin)?, &sweep),
         Merge(merge) => merge::merge(&invocation, &merge),
@@ -175,12 +188,17 @@ fn dispatch(invocation: Invocation, command: Option<arguments::Command>, ascii: 
             compare::compare(&invocation.start(&compare.bin)?.allowing_our_protocols(), &compare)
         }
         Replay(replay) => replay::replay(&invocation.start(&replay.bin)?, &replay),
+        #[cfg(feature = "all-commands")]
         Judge(judge) => judge::judge(&invocation.with_log(&judge.more, &judge.promise), &judge),
+        #[cfg(feature = "all-commands")]
         CheckHistory(check) => check_history::check_history(&invocation, &check),
+        #[cfg(feature = "all-commands")]
         Stats(stats) => stats::stats(&invocation.with_log(&stats.logs.more, &[]), &stats),
         #[cfg(feature = "tui")]
         Scores(scores) => scores::scores(&invocation, &scores),
+        #[cfg(feature = "all-commands")]
         Assignment(assignment) => assignment::assignment(&invocation, &assignment),
+        #[cfg(feature = "all-commands")]
         Grade(grade) => grade::grade(&invocation, &grade),
         Completions { shell } => completions::completions(shell),
         Man { command } => help::man(command.as_deref()),

@@ -1,5 +1,6 @@
 //! The list of commands in the program's help. Clap would print them under one heading.
 
+use crate::left_out;
 use pessimist_trace::{COLUMNS, wrap};
 
 /// The commands by purpose. The first group is what a newcomer needs in the first hour.
@@ -22,7 +23,7 @@ pub fn template(grammar: &clap::Command) -> String {
     let mut text = "{about-with-newline}\n{usage-heading} {usage}\n".to_owned();
     for (heading, names) in GROUPS {
         text += &format!("\n{header}{heading}:{header:#}\n");
-        // A build without the debugger has no `scores`.
+        // A build can leave out commands.
         for command in names.iter().filter_map(|name| grammar.find_subcommand(name)) {
             let about = command.get_about().map(ToString::to_string).unwrap_or_default();
             let about = wrap(&about, COLUMNS - indent, COLUMNS - indent).join(&format!("\n{:indent$}", ""));
@@ -32,6 +33,13 @@ pub fn template(grammar: &clap::Command) -> String {
     text + &format!("\n{header}Options:{header:#}\n{{options}}{{after-help}}")
 }
 
+/// Returns the reason why a name is no command, if Pessimist has this command and this build leaves it out.
+pub fn why_left_out(grammar: &clap::Command, name: &str) -> Option<String> {
+    let is_ours = GROUPS.iter().any(|(_, names)| names.contains(&name));
+    let is_left_out = is_ours && grammar.find_subcommand(name).is_none();
+    is_left_out.then(|| left_out::explanation(&format!("the command {name}")))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -39,8 +47,7 @@ mod tests {
 
     #[test]
     fn each_command_is_in_one_group_and_manual_pages_have_the_same_order() {
-        let grouped = GROUPS.iter().flat_map(|(_, names)| *names).copied();
-        let grouped: Vec<&str> = grouped.filter(|name| cfg!(feature = "tui") || *name != "scores").collect();
+        let grouped: Vec<&str> = GROUPS.iter().flat_map(|(_, names)| *names).copied().collect();
         assert_eq!(grouped, grammar().get_subcommands().map(clap::Command::get_name).collect::<Vec<_>>());
     }
 }

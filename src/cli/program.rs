@@ -3,7 +3,7 @@
 use crate::error::CliError;
 use crate::files::source::InputFiles;
 use crate::output::message;
-use pessimist_course::{AsGraded, replayed_submission};
+use pessimist_course::handing_in::replays::replayed_submission;
 use pessimist_program::{Language, Program, StartError, edited_library, machine_error, split};
 use std::path::{Path, PathBuf};
 use std::sync::Once;
@@ -56,7 +56,10 @@ impl ProgramOption {
 /// Starts the program in a file or a folder. A student's code in a folder of marks is confined, as it was in grading.
 pub fn open(path: &Path) -> Result<Program, StartError> {
     if let Some(submission) = replayed_submission(path) {
-        return AsGraded::for_replay(&submission);
+        return cfg_select! {
+            feature = "all-commands" => pessimist_grading::AsGraded::for_replay(&submission),
+            _ => Err(machine_error(crate::left_out::explanation("the confinement of a student's code"))),
+        };
     }
     note_edited_library(path);
     Program::open(path)

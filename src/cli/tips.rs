@@ -3,6 +3,7 @@
 use crate::arguments::grammar;
 use crate::catalog::run_names::is_lesson;
 use crate::output::CommandPrinter;
+use crate::overview::why_left_out;
 use clap::builder::StyledStr;
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use pessimist_explore::counterfactual::example_of_fault;
@@ -20,6 +21,11 @@ struct Typed<'a> {
 
 pub fn with_tips(mut error: clap::Error, words: &[OsString]) -> clap::Error {
     if error.kind() == ErrorKind::InvalidSubcommand {
+        if let Some(ContextValue::String(name)) = error.get(ContextKind::InvalidSubcommand)
+            && let Some(why) = why_left_out(&grammar(), name)
+        {
+            return clap::Error::raw(ErrorKind::InvalidSubcommand, why + "\n");
+        }
         return with_tip_for_command(error, words);
     }
     let Some(ContextValue::String(argument)) = error.get(ContextKind::InvalidArg).cloned() else { return error };

@@ -86,7 +86,7 @@ include!("../../assignments/table.rs");
 pub const ALL: &[Assignment] = TABLE;
 
 /// Returns the `tests.txt` of an assignment.
-pub(crate) fn test_list(name: &str) -> Option<&'static str> {
+pub fn test_list(name: &str) -> Option<&'static str> {
     LISTS.iter().find(|(known, _)| *known == name).map(|(_, text)| *text)
 }
 

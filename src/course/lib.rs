@@ -1,6 +1,5 @@
 #![doc = include_str!("README.md")]
-
-// Hands out assignments, tests them, and grades them.
+// Hands out assignments, and tests them.
 //
 // Where to start reading:
 //
@@ -13,29 +12,22 @@
 // - follow a test that is a script: `src/course/lab/scripts.rs`, then `src/course/scripts/driver.rs` and
 //   `languages/python/pessimist_test.py`. `src/scenario/run/live.rs` continues the run, and `src/scenario/additions.rs` writes its
 //   scenario, which `src/course/lab/script_failures.rs` explains
-// - follow a mark to its student: in `src/course/grading/`: `submissions/single_files.rs` for downloads without folders,
-//   `roster/platforms.rs` and `roster/teams.rs` for their names, `formats/` for the files, `control.rs` for the proof that a 0
-//   needs, `record.rs` and `earlier.rs` for a regrading, `adjustments.rs` for corrections, `lateness.rs` and
-//   `platform_grades.rs` for what the roster adds, `cases.rs` for diagnoses, `evidence.rs` for replays, and `parts.rs` for `--partition` and
-//   `merge`. `src/cli/files/locked_folder.rs` replaces the files
-// - follow a submission's files: `src/course/grading/submissions/copy.rs` and `data.rs` choose them, also for `test`, which starts the
-//   program in `grading/programs/as_graded.rs`. For `cargo test`, `grading/crate_at_home.rs` reads the sources instead
-// - follow a submission into its confinement: `src/course/grading/confinement/mod.rs`; `secret.rs` and `privacy.rs` beside that folder
-//   keep the secret and the marks from others
+// - follow a student's files: `src/course/handing_in/copy.rs` and `data.rs` choose those that count. For `cargo test`,
+//   `crate_at_home.rs` beside them reads the sources
 // - a run is stuck: `course/lab/stalls.rs`, `scenario/run/stalls.rs`, `explain/stuck/mod.rs`
+#![allow(missing_docs, reason = "an item has a comment only if its name and type do not say enough")]
 
-mod assignment_folder;
+pub mod assignment_folder;
 pub mod assignments;
 mod assumptions;
-pub mod grading;
-mod lab;
-mod programs;
+pub mod exam;
+pub mod handing_in;
+pub mod lab;
+pub mod programs;
 mod rules;
-mod rust_tokens;
-mod scripts;
-pub mod similarity;
-#[allow(dead_code, reason = "the build scripts use the rest")]
-mod skeletons;
+pub mod rust_tokens;
+pub mod scripts;
+pub mod skeletons;
 mod source_documentation;
 mod sources;
 pub mod starter_crate;
@@ -43,33 +35,15 @@ pub mod starter_crate;
 pub use assignment_folder::check::{Checker, Failed, QUICK, Tried};
 pub use assignment_folder::luck::Luck;
 pub use assignment_folder::mutants::{Fate, Mutant};
-pub use assignment_folder::samples::Sample;
+pub use assignment_folder::samples::{Reference, Sample};
 pub use assignment_folder::site::{ASSIGNMENT_PAGE, Published};
 pub use assignment_folder::solution::Solution;
 pub use assignment_folder::{AssignmentFolder, OWN_PREFIX, TEMPLATE};
 pub use assumptions::describe_assumptions;
-pub use grading::adjustments::{ADJUSTMENTS, Adjustments};
-pub use grading::cases::Cases;
-pub use grading::confinement::{CONFINED, Confinement, Gap, become_confined, own_program};
-pub use grading::earlier::{changed_points, earlier_memos, keep_earlier_marks, withhold_others};
-pub use grading::evidence::{ClassEvidence, Evidence, REPLAYS, replay_files, replayed_submission};
-pub use grading::formats::{CanvasImport, MoodleImport, csv_of_texts, gradescope_refusal};
-pub use grading::gradebook::{add_doubts, add_unmarked};
-pub use grading::lateness::describe_deadline;
-pub use grading::origins::{changed_scenarios, copied_scenarios};
-pub use grading::partial::PartialMarks;
-pub use grading::parts::{Graded, WholeGrading, is_grading_part, is_in_part, merge_grading};
-pub use grading::privacy::{create_private_files, default_work_folder, keep_private};
-pub use grading::programs::{AsGraded, ClassGrader, serve};
-pub use grading::record::{Bases, Basis, RECORD, Record};
-pub use grading::roster::{add_gradescope, gradescope_metadata, renamed};
-pub use grading::secret::{draw_secret, keep_secret, read_secret};
-pub use grading::submissions::{Copies, HandedIn, Submission, Unmarked};
-pub use grading::{exam, examiner, inspection, memo, oral_exam};
 pub use lab::proofs::{CONDITIONS, PROGRAM_CONDITIONS, first_conditions};
 pub use lab::{Command, EFFORT, Explored, Finding, Hints, Kinds, Lab, Ran, compare, facts, is_prediction, save_file};
 pub use programs::exercise_sheet::sheet_tests;
-pub use programs::files::{FilesInMemory, with_files_in_memory};
+pub use programs::files::{FilesInMemory, SourceText, with_files_in_memory};
 pub use programs::folder::{SETTINGS, Settings, is_program, program_sources};
 pub use programs::misnamed::misnamed_files;
 pub use programs::own_tests::own_tests;
@@ -97,7 +71,7 @@ pub fn passed<T>(result: Result<T, Box<Finding>>) -> T {
 #[doc(hidden)]
 #[track_caller]
 pub fn passed_in<T>(folder: &str, result: Result<T, Box<Finding>>) -> T {
-    passed(result.and_then(|result| grading::crate_at_home::check_files(folder).map(|()| result)))
+    passed(result.and_then(|result| handing_in::crate_at_home::check_files(folder).map(|()| result)))
 }
 
 /// Runs a scenario with its own seed or the given one. Fails if an expectation is not met, or if a second run with the same seed differs.

@@ -1,7 +1,7 @@
 //! The crates that `pessimist new` writes: for an assignment, and for a protocol of one's own.
 
 use super::assignments::Assignment;
-use super::grading::memo;
+use super::exam::memo;
 use super::lab::proofs::{CONDITIONS, first_conditions};
 use super::skeletons::{solution, solution_modules};
 use pessimist_program::Language;

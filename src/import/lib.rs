@@ -9,7 +9,6 @@
 
 mod dates;
 pub mod history;
-pub mod packed;
 pub mod service_log;
 pub mod spans;
 pub mod vector_log;

@@ -22,6 +22,7 @@ mod kept_steps;
 mod kind;
 mod log;
 mod operation;
+pub mod parts;
 mod places;
 mod rules;
 mod shared_items;

@@ -10,9 +10,6 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-/// The words in the `go.mod` of starters up to version 0.7.0. Those were built with the latest version of Go, so their code can need it.
-const EARLIER_MODULE: &str = "module protocol go 1.21";
-
 /// Compiles all sources of a folder, or only `file`, and returns the program. `build` has today's library.
 pub fn compile(mut go: Command, file: &Path, is_folder: bool, build: &Path) -> Read<PathBuf> {
     let folder = file.parent().unwrap_or(file);
@@ -42,8 +39,7 @@ pub fn compile(mut go: Command, file: &Path, is_folder: bool, build: &Path) -> R
     }
 
     // Go takes the version of the language from `go.mod` only if it builds a package. For a list of files, it takes its latest version.
-    let module = fs::read_to_string(folder.join("go.mod"));
-    if others.is_empty() && module.is_ok_and(|text| text.split_whitespace().ne(EARLIER_MODULE.split(' '))) {
+    if others.is_empty() && folder.join("go.mod").is_file() {
         sources = vec![".".to_owned()];
     }
     sources.sort();

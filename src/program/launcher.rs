@@ -4,7 +4,7 @@ use crate::data::Read;
 use crate::java::Jdk;
 use crate::language::{Language, file_name};
 use crate::leftovers::Started;
-use crate::library::{has_current_copy, needs_leniency};
+use crate::library::has_current_copy;
 use crate::origins::SourceFolder;
 use crate::process::PATIENCE;
 use crate::text::printable;
@@ -25,17 +25,8 @@ const KEPT_VARIABLES: [&str; 5] = ["PATH", "LD_LIBRARY_PATH", "DYLD_LIBRARY_PATH
 const START_PYTHON: (&str, &str) = ("start.py", include_str!("../../languages/python/start.py"));
 const START_JAVASCRIPT: (&str, &str) = ("start.cjs", include_str!("../../languages/javascript/start.cjs"));
 
-/// Returns the command of a compiler, without arguments, that writes into this folder.
+/// Returns the command of a compiler, without arguments, that writes into this folder. Grading gives one in place of `go` or `javac`.
 pub type Compiler<'a> = &'a dyn Fn(&Path) -> Command;
-
-/// The ways in which grading prepares a program differently.
-#[derive(Clone, Copy, Default)]
-pub struct Preparation<'a> {
-    /// The command in place of `go` or `javac`.
-    pub compiler: Option<Compiler<'a>>,
-    /// Whether the library accepts all that earlier ones have accepted, even if the folder has a later copy. Then marks do not change.
-    pub is_lenient: bool,
-}
 
 /// A program that is ready to be started any number of times.
 #[derive(Default)]
@@ -80,16 +71,14 @@ impl Launcher {
     }
 
     /// Prepares a file or a folder with today's library, and compiles it if its language needs that.
-    pub fn from_path(path: &Path, preparation: Preparation) -> Read<Launcher> {
+    pub fn from_path(path: &Path, compiler: Option<Compiler>) -> Read<Launcher> {
         let file = main_file(path)?;
         let mut launcher =
             Launcher { name: file_name(&file), folder: SourceFolder::of_program(&file), ..Launcher::default() };
         launcher.words = match Language::from_file(&file) {
-            Some(language @ (Language::Python | Language::JavaScript)) => {
-                launcher.interpret(language, &file, preparation.is_lenient)?
-            }
-            Some(Language::Go) => launcher.compile_go(&file, path.is_dir(), preparation.compiler)?,
-            Some(Language::Java) => launcher.compile_java(&file, preparation.compiler)?,
+            Some(language @ (Language::Python | Language::JavaScript)) => launcher.interpret(language, &file)?,
+            Some(Language::Go) => launcher.compile_go(&file, path.is_dir(), compiler)?,
+            Some(Language::Java) => launcher.compile_java(&file, compiler)?,
             None => vec![file.into()],
         };
         Ok(launcher)
@@ -127,15 +116,11 @@ impl Launcher {
     }
 
     /// Returns the command for a program in Python or JavaScript.
-    fn interpret(&mut self, language: Language, file: &Path, is_lenient: bool) -> Read<Vec<OsString>> {
+    fn interpret(&mut self, language: Language, file: &Path) -> Read<Vec<OsString>> {
         let folder = file.parent().unwrap_or(file);
         let is_python = language == Language::Python;
-        let is_lenient = is_lenient || needs_leniency(language, folder);
 
         let mut words: Vec<OsString> = vec![if is_python { Tool::Python } else { Tool::Node }.find()?.into()];
-        if is_python && is_lenient {
-            words.push("-Xgraded".into());
-        }
         if !has_current_copy(language, folder) {
             let start = if is_python { START_PYTHON } else { START_JAVASCRIPT };
             let build = self.create_build_folder(&[start, language.library()])?;
@@ -146,9 +131,6 @@ impl Launcher {
         }
 
         words.push(file.into());
-        if !is_python && is_lenient {
-            words.push("--graded".into());
-        }
         Ok(words)
     }
 

@@ -31,12 +31,6 @@ pub(crate) fn has_current_copy(language: Language, folder: &Path) -> bool {
     fs::read(folder.join(name)).is_ok_and(|copy| copy == ours.as_bytes())
 }
 
-/// Returns whether the folder is from a release whose library accepted some doubtful code, such as a timer of `0.15`. Today's library
-/// refuses that code, unless it gets the option `graded`. Earlier ones did not know that word.
-pub fn needs_leniency(language: Language, folder: &Path) -> bool {
-    read_copy(language, folder).is_some_and(|copy| !copy.to_lowercase().contains("graded"))
-}
-
 /// Returns a note if somebody has edited the copy beside the program in this file or folder.
 pub fn edited_library(path: &Path) -> Option<String> {
     let (file, language) = Language::find_main_file(path)?;

@@ -4,7 +4,7 @@
 //! with the language's own parser, and that copy is compiled. It only answers this question, and no run uses it.
 
 use crate::language::{Language, file_name};
-use crate::launcher::{Launcher, Preparation};
+use crate::launcher::Launcher;
 use crate::question::Question;
 use crate::worker::Duty;
 use crate::{Program, launch};
@@ -52,5 +52,5 @@ fn start_copy(program: &Program, path: &Path) -> Option<Program> {
 
     let copy = PrivateFolder::with_files(&files).ok()?;
     let start = if path.is_dir() { copy.path().to_owned() } else { copy.path().join(file_name(&main)) };
-    launch(Launcher::from_path(&start, Preparation::default()).ok()?.keeping(copy)).ok()
+    launch(Launcher::from_path(&start, None).ok()?.keeping(copy)).ok()
 }

@@ -34,7 +34,6 @@ mod longest_chain;
 pub mod look_aside;
 pub mod mergeable;
 pub mod merged;
-pub mod mutant;
 pub mod object_store;
 mod oral_messages;
 pub mod partition;
@@ -55,7 +54,6 @@ pub mod single_server;
 pub mod snapshot;
 mod steps;
 pub mod stopwatch;
-pub mod store;
 pub mod stream;
 mod sundr;
 pub mod task_pool;
@@ -68,10 +66,10 @@ pub mod two_generals;
 pub mod versions;
 mod virtual_synchrony;
 mod voting_sets;
-mod words;
 mod zookeeper;
 
 use pessimist_node::Catalog;
+use pessimist_node::parts::{mutant, store, words};
 
 /// Adds all protocols to a catalog, in the order of `pessimist help protocols`.
 #[doc(hidden)]

@@ -18,6 +18,7 @@ mod budget;
 pub mod chart;
 mod commands;
 pub mod compare;
+pub mod csv;
 pub mod diagram;
 pub mod diff;
 mod film;

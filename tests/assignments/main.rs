@@ -82,7 +82,7 @@ macro_rules! assignments {
 
                 mod soak {
                     use super::{mutants, solution};
-                    use pessimist_course::examiner::Examiner;
+                    use pessimist_course::exam::examiner::Examiner;
 
                     #[test]
                     #[ignore = "slow"]

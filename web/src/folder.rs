@@ -2,10 +2,9 @@
 
 use pessimist::scenario::{Registry, Scenario};
 use pessimist_condition::Condition;
-use pessimist_course::{
-    Command, FilesInMemory, Finding, PROGRAM_CONDITIONS, PublicTest, Settings, Tested, Tester, assignment_tests,
-    changed_scenarios, copied_scenarios, version_record, with_files_in_memory,
-};
+use pessimist_course::{Command, FilesInMemory, Finding, PROGRAM_CONDITIONS, PublicTest, Settings, Tested, Tester, assignment_tests, version_record, with_files_in_memory};
+use pessimist_course::exam::origins::changed_scenarios;
+use pessimist_course::exam::origins::copied_scenarios;
 use pessimist_explore::proof::{Prover, Verdict};
 use pessimist_program::{Program, locked};
 use pessimist_report::proof::ProofReport;
@@ -45,9 +44,9 @@ impl Folder {
         let names: Vec<&String> = tests.iter().map(|test| &test.name).collect();
 
         with_files_in_memory(&mut self.files, || {
-            let refusals = tester.refusals(None);
+            let refusals = tester.refusals();
             let notes =
-                [changed_scenarios(root, given), copied_scenarios(root, tests), tester.unneeded_code(None)].concat();
+                [changed_scenarios(root, given), copied_scenarios(root, tests), tester.unneeded_code()].concat();
             let record = version_record(root, python).filter(|_| refusals.is_empty());
             json!({ "tests": names, "refusals": refusals, "notes": notes, "record": record })
         })

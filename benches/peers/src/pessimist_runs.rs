@@ -11,7 +11,7 @@ mod workloads;
 
 use pessimist::kernel::World;
 use pessimist::node::Sink;
-use pessimist::protocols::raft::Raft;
+use pessimist_protocols::raft::Raft;
 use pessimist_trace::{Digest, Lines, Recorder};
 use workloads::Ping;
 

@@ -7,6 +7,7 @@
 pub mod causal;
 pub(crate) mod counter;
 mod counterexample;
+pub mod edn;
 mod missed_cause;
 mod order;
 pub mod pages;

@@ -13,13 +13,13 @@ use crate::progress::{Progress, interrupted, interruptible, pool};
 use crate::settings::{ButOption, SettingOptions, Settings, ValueLists};
 use crate::shell::quoted;
 use clap::{Args, ValueEnum};
-use pessimist_course::csv_of_texts;
 use pessimist_explore::{Repeatable, in_parallel};
 use pessimist_node::{SimSpan, SimTime};
 use pessimist_report::compare::{
     By, Candidates, Checks, Choices, Curves, Distributions, Division, Named, Plotted, Results, RunResults, json,
     part_tables, plot, sheet, svg, table,
 };
+use pessimist_report::csv::csv_of_texts;
 use pessimist_report::unfinished;
 use pessimist_scenario::{CheckedRun, Failure, Runner, exclusion_note};
 use pessimist_trace::{grouped, hung};

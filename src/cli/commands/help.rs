@@ -5,6 +5,7 @@ use crate::catalog::{Match, Query, Words};
 use crate::error::{CliError, Exit};
 use crate::invocation::Invocation;
 use crate::output::{self, message};
+use crate::overview::why_left_out;
 use pessimist_check::{CHOICES, Measure, Property};
 use pessimist_course::SourceDocumentation;
 use pessimist_node::FactKind;
@@ -191,6 +192,10 @@ pub fn help(invocation: &Invocation, topic: &str) -> Result<Exit, CliError> {
 }
 
 fn no_help(invocation: &Invocation, cli: &clap::Command, topic: &str) -> CliError {
+    if let Some(why) = why_left_out(cli, topic) {
+        return CliError::usage(why);
+    }
+
     let commands: Vec<&str> = cli.get_subcommands().map(clap::Command::get_name).collect();
     let topics: Vec<&str> = TOPICS.iter().map(|topic| topic.name).chain(LISTS).collect();
     let protocols: Vec<&str> = invocation.registry.names().collect();

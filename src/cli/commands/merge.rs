@@ -1,6 +1,7 @@
 //! `merge`: combines the parts of a partitioned sweep or grading.
 
 use crate::arguments::Plain;
+#[cfg(feature = "all-commands")]
 use crate::commands::grade::{Destination, GradeFormat, report_withheld};
 use crate::commands::sweep::{SweepReport, changed_file, doubt_about_program};
 use crate::error::{CliError, Exit, exit_after};
@@ -9,9 +10,10 @@ use crate::files::source;
 use crate::invocation::Invocation;
 use crate::output::message;
 use clap::Args;
-use pessimist_course::{describe_deadline, is_grading_part, merge_grading};
 use pessimist_explore::sweep;
 use pessimist_explore::sweep::Swept;
+#[cfg(feature = "all-commands")]
+use pessimist_grading::{describe_deadline, is_grading_part, merge_grading};
 use std::path::PathBuf;
 
 #[derive(Args, Debug)]
@@ -35,6 +37,7 @@ pub fn merge(invocation: &Invocation, merge: &Merge) -> Result<Exit, CliError> {
     let read =
         |path: &PathBuf| Ok((source::called(path), inputs.read(path, "the file of a sweep or a grading", 1024)?));
     let files = merge.files.iter().map(read).collect::<Result<Vec<_>, CliError>>()?;
+    #[cfg(feature = "all-commands")]
     if files.iter().any(|(_, bytes)| is_grading_part(bytes)) {
         let help = "Nothing was merged. Give the files of all parts of one grading, each once.";
         let graded = merge_grading(&files).map_err(|why| CliError::wrong(format!("{why}\n{help}")))?;

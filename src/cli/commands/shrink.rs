@@ -20,6 +20,7 @@ use pessimist_explore::{
     FoundBy, Purpose, Repeatable, RunOutcome, Vigilance, has_checked_nothing, is_endless, outcome_of, shown_claims,
     test_notes, unjudged,
 };
+#[cfg(feature = "all-commands")]
 use pessimist_maelstrom::with_listed_delays;
 use pessimist_node::EventId;
 use pessimist_node::SimSpan;
@@ -104,6 +105,7 @@ pub fn shrink(invocation: &Invocation, shrink: &Shrink) -> Result<Exit, CliError
         Err(Failure::Panicked(_)) if shrink.promise.is_none() => None,
         Err(failure) => return Err(CliError::from_failure(failure, &again)),
     };
+    #[cfg(feature = "all-commands")]
     let scenario = with_single_delays(invocation, shrink, &scenario, goal).unwrap_or(scenario);
     let bar = Progress::open_ended();
     let mut ask = |stand: Stand| {
@@ -188,6 +190,7 @@ fn with_saved_failure(invocation: &Invocation, scenario: &Scenario) -> Option<Sc
 }
 
 /// Returns the test of a node in Go with a list of its delays, from which single ones can be removed; `None` if that loses the failure.
+#[cfg(feature = "all-commands")]
 fn with_single_delays(
     invocation: &Invocation,
     shrink: &Shrink,

@@ -3,7 +3,8 @@
 use crate::arguments::Plain;
 use crate::error::{CliError, Exit};
 use crate::files::input::{is_trace, read_trace};
-use crate::files::log_file::{LogOptions, begins_like_log, read_log};
+use crate::files::log_file::{LogOptions, begins_like_log};
+use crate::files::log_readers::read_log;
 use crate::files::service_log::is_service_log;
 use crate::files::trace_file;
 use crate::invocation::Invocation;

@@ -3,9 +3,10 @@
 use super::why::{ChartForm, Why, WhyFormat};
 use crate::error::{CliError, Exit};
 use crate::files::input::{named_event, numbers_of_names, parse_event};
-use crate::files::log_file::{LogOptions, is_log, log_command, read_whole_execution};
+use crate::files::log_file::{LogOptions, is_log, log_command};
 use crate::files::service_log::is_service_log;
 use crate::invocation::Invocation;
+use crate::left_out::unless_left_out;
 use crate::output::print;
 use crate::prepared_run::changes::prepare_with_changes;
 use pessimist_explain::Pair;
@@ -33,8 +34,7 @@ pub fn why_pair(invocation: &Invocation, why: &Why, other: &str) -> Result<Exit,
             let options = "--seed, --variant and --but";
             return Err(CliError::usage(format!("{name} is a log, which cannot be run again: leave out {options}")));
         }
-        let (_, log) = read_whole_execution(&invocation.inputs, name, &logs)?;
-        let trace = log.trace().map_err(|mistake| CliError::wrong(format!("{name}: {mistake}")))?;
+        let trace = trace_of_log(invocation, name, &logs)?;
         let view = |at: &str| log_command(&invocation.printer, "view", name, &logs, &["--at", at]);
         return answer(invocation, &trace, why, other, form, &view);
     }
@@ -46,6 +46,13 @@ pub fn why_pair(invocation: &Invocation, why: &Why, other: &str) -> Result<Exit,
         return super::why_state::why_state(&prepared, &mut opened, node, why);
     }
     answer(invocation, opened.session.trace(), why, other, form, &|at| prepared.command("view", &["--at", at]))
+}
+
+fn trace_of_log(invocation: &Invocation, name: &str, logs: &LogOptions) -> Result<Trace, CliError> {
+    unless_left_out!(LOGS, {
+        let (_, log) = crate::files::log_readers::read_whole_execution(&invocation.inputs, name, logs)?;
+        log.trace().map_err(|mistake| CliError::wrong(format!("{name}: {mistake}")))
+    })
 }
 
 /// Prints the answer. `view` returns the command that opens the debugger at an event.

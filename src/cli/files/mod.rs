@@ -6,6 +6,8 @@ pub mod folders;
 pub mod input;
 pub mod locked_folder;
 pub mod log_file;
+#[cfg(feature = "all-commands")]
+pub mod log_readers;
 pub mod packed;
 pub mod regression;
 pub mod service_log;

@@ -1,12 +1,8 @@
-//! Reads the log of a real service, and the options that go with it. One log can have several files.
+//! Recognizes the log of a real service, and has the options that go with it. One log can have several files.
 
 use crate::error::CliError;
-use crate::files::source::{self, InputFiles};
 use crate::invocation::Invocation;
 use pessimist_check::Property;
-use pessimist_import::service_log::{
-    LONGEST_LINE_MEBIBYTES, LogFiles, ServiceLog, count_events, is_event, too_long_line,
-};
 use pessimist_scenario::{library, nearest};
 use pessimist_trace::{TraceFile, decoded_leniently};
 use std::path::Path;
@@ -62,39 +58,13 @@ pub fn is_service_log(invocation: &Invocation, name: &str) -> Result<bool, CliEr
             ))),
         };
     }
-    let has_event = |name: &str| decoded_leniently(&beginning(name)).lines().any(is_event);
-    Ok(!promises.is_empty() || has_event(name) || files.iter().any(|name| has_event(name)))
+    let is_of_service = |name: &str| has_event(&decoded_leniently(&beginning(name)));
+    Ok(!promises.is_empty() || is_of_service(name) || files.iter().any(|name| is_of_service(name)))
 }
 
-pub fn read<'a>(inputs: &InputFiles, names: impl Iterator<Item = &'a str> + Clone) -> Result<ServiceLog, CliError> {
-    inputs.check_logs(names.clone().map(Path::new))?;
-    check_events(inputs, names.clone().map(Path::new))?;
-    let (mut files, mut seen) = (LogFiles::default(), Vec::new());
-    for path in names.map(Path::new) {
-        let name = source::called(path);
-        if seen.contains(&path) {
-            return Err(CliError::usage(format!("{name} is named twice; name each file once")));
-        }
-        seen.push(path);
-        if inputs.pipes_long_line(path, LONGEST_LINE_MEBIBYTES) {
-            return Err(CliError::wrong(format!("{name}: {}", too_long_line())));
-        }
-        let bytes = inputs.read_log(path)?;
-        files.add_bytes(&name, &bytes).map_err(CliError::wrong)?;
+fn has_event(text: &str) -> bool {
+    cfg_select! {
+        feature = "all-commands" => text.lines().any(pessimist_import::service_log::is_event),
+        _ => false,
     }
-    files.finish().map_err(CliError::wrong)
-}
-
-/// Refuses files that together have too many events, before the first of them is parsed. Pipes are counted when they are read.
-fn check_events<'a>(inputs: &InputFiles, paths: impl Iterator<Item = &'a Path>) -> Result<(), CliError> {
-    let files: Vec<&Path> = paths.filter(|path| path.is_file()).collect();
-    if files.len() < 2 {
-        return Ok(());
-    }
-    let mut count = 0;
-    for path in files {
-        let text = decoded_leniently(&inputs.read_log(path)?);
-        count = count_events(count, &source::called(path), &text).map_err(CliError::wrong)?;
-    }
-    Ok(())
 }

@@ -1,9 +1,10 @@
 //! The log of a real service as input: `judge`, `run`, `why` and `view` show it as a run without a protocol.
 
-use super::PreparedRun;
 use super::recorded::Source;
+use super::{PreparedRun, not_a_trace};
 use crate::error::CliError;
-use crate::files::service_log::{self, ServiceLogOptions};
+use crate::files::log_readers::read_service_log;
+use crate::files::service_log::ServiceLogOptions;
 use crate::files::source;
 use crate::invocation::Invocation;
 use crate::output::{CommandPrinter, for_others};
@@ -28,21 +29,13 @@ impl PreparedRun {
     pub fn from_log(invocation: &Invocation, name: &str) -> Result<Self, CliError> {
         let options = invocation.log.clone();
         let names = std::iter::once(name).chain(options.files.iter().map(String::as_str));
-        let log = service_log::read(&invocation.inputs, names)?;
+        let log = read_service_log(&invocation.inputs, names)?;
         let logged = LoggedRun { log, first: name.to_owned(), options };
         let mut scenario =
             logged_scenario(&logged.name(), &logged.log.cluster, &logged.promises(), &logged.log.entries)?;
         // The page of a run shows this command.
         scenario.source = Some(for_others(&logged.command(&invocation.printer, "view", &[])));
         Ok(PreparedRun::from_source(invocation, scenario, Source::Log(Box::new(logged)), name, None))
-    }
-
-    /// Returns the log, if this run comes from one.
-    pub fn log(&self) -> Option<&LoggedRun> {
-        match &self.runner {
-            Source::Log(log) => Some(log),
-            _ => None,
-        }
     }
 }
 
@@ -108,8 +101,4 @@ impl LoggedRun {
         }
         notes
     }
-}
-
-pub fn not_a_trace() -> CliError {
-    CliError::usage("the log of a service cannot be written or compared as a trace: it has no scenario to run again")
 }

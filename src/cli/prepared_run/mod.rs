@@ -2,6 +2,7 @@
 
 pub mod changes;
 mod early_end;
+#[cfg(feature = "all-commands")]
 pub mod logged;
 pub mod recorded;
 mod story;
@@ -15,10 +16,12 @@ use crate::files::service_log::is_service_log;
 use crate::files::sink::Sink;
 use crate::files::trace_file;
 use crate::invocation::Invocation;
+#[cfg(not(feature = "all-commands"))]
+use crate::left_out::logged;
+use crate::left_out::unless_left_out;
 use crate::output::{CommandPrinter, message};
 use crate::progress::{Progress, interrupted, interruptible};
 use pessimist_check::Verdict;
-use pessimist_maelstrom::missed_delays;
 use pessimist_node::{SimSpan, SimTime};
 use pessimist_report::unfinished_run;
 use pessimist_scenario::{Change, Failure, RecordedRun, Scenario, moved_branches};
@@ -77,7 +80,7 @@ impl PreparedRun {
                 )));
             }
             invocation.settings.refuse_for_log(name)?;
-            return PreparedRun::from_log(invocation, name);
+            return unless_left_out!(LOGS, PreparedRun::from_log(invocation, name));
         }
         if let Some(file) = invocation.log.files.first() {
             return Err(CliError::usage(format!("{file}: a second file works only with logs; {name} is not one")));
@@ -112,7 +115,7 @@ impl PreparedRun {
     pub fn compared(invocation: &Invocation, which: &Which) -> Result<PreparedRun, CliError> {
         let name = &which.scenario;
         if is_service_log(invocation, name)? {
-            return Err(logged::not_a_trace());
+            return Err(not_a_trace());
         }
         match trace(invocation, Path::new(name), which.variant.as_deref())? {
             Some(mut file) if which.seed.is_none_or(|seed| seed == file.header.seed) => {
@@ -199,6 +202,14 @@ impl PreparedRun {
     #[cfg(feature = "tui")]
     pub fn runner(&self) -> Option<&dyn pessimist_scenario::Runner> {
         self.runner.runner()
+    }
+
+    /// Returns the log, if this run comes from one.
+    pub fn log(&self) -> Option<&logged::LoggedRun> {
+        match &self.runner {
+            Source::Log(log) => Some(log),
+            _ => None,
+        }
     }
 
     /// Returns the recorded trace, if this run comes from one.
@@ -319,7 +330,7 @@ impl PreparedRun {
     /// Opens the run, [finishes](PreparedRun::finish) it, and writes it as a trace.
     pub fn write_trace(&self, mut out: Sink) -> Result<RecordedRun, CliError> {
         if self.log().is_some() {
-            return Err(logged::not_a_trace());
+            return Err(not_a_trace());
         }
         if let Some(record) = self.record() {
             let opened = self.open_and_finish(Lines::None)?;
@@ -359,12 +370,20 @@ impl PreparedRun {
         if let Some(log) = self.log() {
             return log.notes(opened);
         }
-        let of_record = |record: &RecordedTrace| {
-            let mut notes = record.notes();
-            let judged: Vec<Verdict> = self.judged_rulings(opened).into_iter().map(|(_, verdict)| verdict).collect();
-            notes.extend(record.other_verdicts(&judged));
-            notes
+        let Some(record) = self.record() else {
+            return cfg_select! {
+                feature = "all-commands" => Vec::from_iter(pessimist_maelstrom::missed_delays(&self.scenario, opened.session.trace())),
+                _ => Vec::new(),
+            };
         };
-        self.record().map_or_else(|| Vec::from_iter(missed_delays(&self.scenario, opened.session.trace())), of_record)
+
+        let mut notes = record.notes();
+        let judged: Vec<Verdict> = self.judged_rulings(opened).into_iter().map(|(_, verdict)| verdict).collect();
+        notes.extend(record.other_verdicts(&judged));
+        notes
     }
+}
+
+fn not_a_trace() -> CliError {
+    CliError::usage("the log of a service cannot be written or compared as a trace: it has no scenario to run again")
 }

@@ -9,11 +9,11 @@ use crate::progress::{Progress, interrupted, interruptible};
 use pessimist_check::{Claim, Measures, Meter, Question, Ruling, Verdict, run_details};
 use pessimist_explain::{Posed, Printed, headed};
 use pessimist_explore::{RunOutcome, Scorecard, first_violation, needed_end, outcome_of};
-use pessimist_maelstrom::Settings;
 use pessimist_node::{EventId, HandlerFailure};
 use pessimist_report::diagram::Medium;
 use pessimist_report::story::{RunSource, TerminalStory};
 use pessimist_report::{comes_up, frequency, questions};
+use pessimist_scenario::is_maelstrom;
 use pessimist_scenario::{Panic, RecordedRun, Recovery, find_critical_step, is_changed, is_plot};
 use pessimist_trace::{COLUMNS, count_of, describe, wrap};
 
@@ -177,7 +177,7 @@ impl PreparedRun {
             source,
             runner: self.runner.runner(),
             // Tests of Maelstrom nodes are often too long to repeat, or have run in real time.
-            may_guess_causes: Settings::from_scenario(&self.scenario).is_some(),
+            may_guess_causes: is_maelstrom(&self.scenario),
             called: &self.called,
             variant: self.variant.as_deref(),
             chapter: chapter_of(&self.called, self.variant.as_deref()).filter(|_| self.record().is_none()),

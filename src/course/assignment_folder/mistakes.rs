@@ -1,6 +1,6 @@
 //! Reads `mistakes.txt`, and plants its mistakes in a solution. Each mistake is a line `it ...`, followed by changes as in a diff.
 
-use crate::similarity::SourceText;
+use crate::SourceText;
 use crate::skeletons::is_marker;
 use crate::skeletons::test_list::LineError;
 use std::path::Path;
@@ -47,7 +47,7 @@ pub fn plant_all(text: &str, solution: &[SourceText]) -> Result<Vec<Mistake>, Li
 }
 
 /// Splits a text into its entries, without comments. Errors call an entry `noun`.
-pub(super) fn entries<'a>(text: &'a str, noun: &str) -> Result<Vec<Entry<'a>>, LineError> {
+pub fn entries<'a>(text: &'a str, noun: &str) -> Result<Vec<Entry<'a>>, LineError> {
     let mut entries: Vec<Entry> = Vec::new();
     for (line, number) in text.lines().zip(1..).filter(|(line, _)| !line.starts_with('#')) {
         if let Some(description) = line.strip_prefix("it ").or(line.strip_prefix("It ")) {

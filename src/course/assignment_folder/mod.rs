@@ -58,7 +58,7 @@ pub struct AssignmentFolder {
 
 /// The files of an assignment that its tests need, for another process.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub(crate) struct Exam {
+pub struct Exam {
     name: String,
     files: BTreeMap<String, String>,
 }
@@ -237,7 +237,7 @@ impl AssignmentFolder {
     }
 
     /// Returns whether a test is a script.
-    pub(crate) fn has_scripts(&self) -> bool {
+    pub fn has_scripts(&self) -> bool {
         self.list.rows.iter().any(|row| ScriptName::parse(&row.scenario).is_some())
     }
 
@@ -251,7 +251,7 @@ impl AssignmentFolder {
         blake3::hash(serde_json::json!(self.files).to_string().as_bytes()).to_hex().to_string()
     }
 
-    pub(crate) fn exam(&self) -> Exam {
+    pub fn exam(&self) -> Exam {
         let mut files = self.files.clone();
         files.retain(|path, _| path == TEST_LIST || path.starts_with(PUBLIC) || path.starts_with(HIDDEN));
         files.insert(HANDOUT.to_owned(), format!("# {}", self.assignment.title));

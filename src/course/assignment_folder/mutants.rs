@@ -2,7 +2,7 @@
 //! test is missing. `mutants.py` finds the changes, because only Python has a parser for all its versions.
 
 use super::solution::Solution;
-use crate::similarity::SourceText;
+use crate::SourceText;
 use pessimist_program::Tool;
 use pessimist_trace::files::PrivateFolder;
 use std::process::Command;

@@ -22,7 +22,7 @@ const BUILT_IN: [&str; 2] = ["from", "to"];
 
 impl AssignmentFolder {
     /// Returns the rules for submissions in a language.
-    pub(crate) fn rules(&self, language: Language) -> Rules {
+    pub fn rules(&self, language: Language) -> Rules {
         let mut rules = Rules { forbidden: self.list.rules.forbidden.clone(), ..Rules::default() };
         if let Ok(solution) = self.solution(language) {
             let provided = if self.is_proof() { &solution.sources } else { solution.given() };

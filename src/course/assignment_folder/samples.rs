@@ -3,8 +3,11 @@
 use super::mistakes::{Entry, apply_changes, entries};
 use super::solution::Solution;
 use super::{AssignmentFolder, at_line};
-use crate::similarity::{Reference, SourceText};
+use crate::SourceText;
+use crate::skeletons::solution;
 use crate::skeletons::test_list::LineError;
+use serde::{Deserialize, Serialize};
+use std::path::Path;
 
 const SAMPLES: &str = "samples.txt";
 
@@ -12,6 +15,30 @@ const SAMPLES: &str = "samples.txt";
 pub(super) const SAMPLE_FOLDER: &str = "samples/";
 
 const EXPECTED_POINTS: &str = "expected a line `gets all` or `gets at most POINTS`";
+
+/// A solution or a sample.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Reference {
+    /// The description of a sample, which follows "it"; `None` for a solution.
+    pub sample: Option<String>,
+    pub sources: Vec<SourceText>,
+}
+
+impl Reference {
+    /// Returns our solution in Rust; `None` if the checkout has none for this assignment.
+    pub fn from_checkout(checkout: &Path, assignment: &str) -> Option<Reference> {
+        let text = solution(checkout, assignment).ok()?;
+        Some(Reference { sample: None, sources: vec![("solution.rs".to_owned(), text)] })
+    }
+
+    pub fn title(&self) -> String {
+        self.sample.as_ref().map_or("the solution".to_owned(), |sample| format!("the sample \"it {sample}\""))
+    }
+
+    pub fn kind(&self) -> &'static str {
+        if self.sample.is_some() { "sample" } else { "solution" }
+    }
+}
 
 /// A correct design that is not the teacher's, or a shortcut.
 #[derive(Clone, Debug)]

@@ -2,7 +2,7 @@
 
 use super::mistakes::{MISTAKES, Mistake, plant_all};
 use super::{AssignmentFolder, at_line};
-use crate::similarity::SourceText;
+use crate::SourceText;
 use crate::skeletons::{cut, is_marker, markers};
 use pessimist_program::Language;
 use pessimist_scenario::nearest;
@@ -12,7 +12,7 @@ use std::path::Path;
 use std::sync::LazyLock;
 
 /// The teacher's conditions in an assignment about a proof.
-pub(crate) const ANSWER: &str = "solution.txt";
+pub const ANSWER: &str = "solution.txt";
 
 /// The folder of a language.
 #[derive(Clone, Debug)]
@@ -61,7 +61,7 @@ impl AssignmentFolder {
     }
 
     /// Returns the teacher's conditions as a file of a submission, if the assignment is about a proof.
-    pub(crate) fn answer_file(&self) -> Option<SourceText> {
+    pub fn answer_file(&self) -> Option<SourceText> {
         let conditions = self.files.get(ANSWER).filter(|_| self.is_proof())?;
         Some((crate::PROGRAM_CONDITIONS.to_owned(), conditions.clone()))
     }
@@ -88,7 +88,7 @@ impl Solution {
     }
 
     /// Returns the files that students write.
-    pub(crate) fn own(&self) -> &[SourceText] {
+    pub fn own(&self) -> &[SourceText] {
         &self.sources[..self.skeletons.len()]
     }
 
@@ -116,7 +116,7 @@ fn resembles_marker(line: &str) -> bool {
 }
 
 /// Writes the sources of a program and its library into a temporary folder.
-pub(crate) fn write_program(language: Language, sources: &[SourceText]) -> Result<PrivateFolder, String> {
+pub fn write_program(language: Language, sources: &[SourceText]) -> Result<PrivateFolder, String> {
     let own = sources.iter().map(|(path, text)| (path.as_str(), text.as_str()));
     PrivateFolder::with_files(&own.chain([language.library()]).collect::<Vec<_>>())
 }

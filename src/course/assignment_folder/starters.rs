@@ -2,13 +2,13 @@
 
 use super::solution::ANSWER;
 use super::{AssignmentFolder, HANDOUT};
-use crate::grading::memo;
+use crate::SourceText;
+use crate::exam::memo;
 use crate::lab::proofs::{PROGRAM_CONDITIONS, first_conditions};
 use crate::programs::folder::{SETTINGS, Settings};
 use crate::programs::public_tests::prediction_path;
 use crate::programs::tokens::tokens;
 use crate::scripts::LIBRARY;
-use crate::similarity::SourceText;
 use crate::skeletons::is_marker;
 use crate::skeletons::test_list::{HIDDEN, Method, PUBLIC, TEST_LIST};
 use crate::starter_crate::{ABOUT_GUIDE, GUIDE, PLACEHOLDER, is_type_name};
@@ -66,7 +66,7 @@ impl AssignmentFolder {
     }
 
     /// Returns the solution of the template without its markers.
-    pub(crate) fn plain_solution(&self, language: Language) -> Result<String, String> {
+    pub fn plain_solution(&self, language: Language) -> Result<String, String> {
         let (path, text) = self.solution(language)?.sources.swap_remove(0);
         Ok(text.split_inclusive('\n').filter(|line| !is_marker(Path::new(&path), line)).collect())
     }

@@ -529,7 +529,7 @@ fn heals_nothing(trace: &Trace, id: EventId) -> bool {
 }
 
 /// The headline for a protocol with its own source of randomness.
-pub(crate) const ANOTHER_RUN: &str = "the same seed gives a different run";
+pub const ANOTHER_RUN: &str = "the same seed gives a different run";
 
 /// Returns the first event that differs between two runs.
 pub(super) fn first_difference(one: &Trace, other: &Trace) -> Option<EventId> {

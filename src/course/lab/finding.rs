@@ -27,7 +27,7 @@ pub struct Finding {
 
 /// The kinds of failures that grading treats differently.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) enum FailureKind {
+pub enum FailureKind {
     /// The protocol is wrong.
     #[default]
     Ordinary,

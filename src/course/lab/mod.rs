@@ -1,7 +1,7 @@
 //! The checks that a student's tests run on a protocol.
 
 mod deviation;
-pub(super) mod failures;
+pub mod failures;
 mod feedback;
 mod finding;
 mod grounds;
@@ -14,7 +14,7 @@ mod missing;
 mod opening;
 mod places;
 pub(super) mod predictions;
-pub(super) mod proofs;
+pub mod proofs;
 mod questions;
 mod regressions;
 mod repetition;
@@ -31,11 +31,11 @@ mod stuck_state;
 mod tests;
 
 pub use failures::Hints;
-pub(crate) use finding::FailureKind;
+pub use finding::FailureKind;
 pub use finding::Finding;
 pub use predictions::{Kinds, compare, facts, is_prediction};
 pub(crate) use regressions::Passed;
-pub(crate) use replays::{Replay, ReplayMethod};
+pub use replays::{Replay, ReplayMethod};
 pub use short_run::save_file;
 
 use crate::assignments::Assignment;
@@ -118,7 +118,7 @@ pub const EFFORT: u64 = 200_000;
 
 /// The factor by which a program gets more time than a crate, and by which it does less work to shorten a story. Our choice: a step in
 /// Python takes 50 to 100 microseconds unless its answer is remembered.
-pub(crate) const SLOWER: u64 = 4;
+pub const SLOWER: u64 = 4;
 
 /// Maximum number of events in a run of a program, unless its scenario has a limit of its own. Our choice: many times what an assignment
 /// needs. With the simulator's default, a student whose messages multiply would wait minutes for each test.
@@ -152,7 +152,7 @@ impl Lab {
     }
 
     /// Creates a lab for a program. It knows no other protocols, so none of ours can pass a test in its place.
-    pub(crate) fn for_program(program: &Program, folder: &Path, command: Command) -> Self {
+    pub fn for_program(program: &Program, folder: &Path, command: Command) -> Self {
         Lab {
             effort: EFFORT / SLOWER,
             patience: PATIENCE * SLOWER as u32,
@@ -163,7 +163,7 @@ impl Lab {
     }
 
     /// Takes the scenarios from the assignment, so that the hidden ones need not be in a folder that the program can see.
-    pub(crate) fn with_scenarios_of(self, assignment: &'static Assignment) -> Self {
+    pub fn with_scenarios_of(self, assignment: &'static Assignment) -> Self {
         Lab { carried: Some(assignment), ..self }
     }
 
@@ -175,7 +175,7 @@ impl Lab {
         Lab { most_seeds, ..self }
     }
 
-    pub(crate) fn with_python(self, python: PathBuf) -> Self {
+    pub fn with_python(self, python: PathBuf) -> Self {
         Lab { python: Some(python), ..self }
     }
 

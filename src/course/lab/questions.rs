@@ -14,7 +14,7 @@ use std::sync::Arc;
 const MOST_QUESTIONS: usize = 2;
 
 /// A question, with its node's name.
-pub(super) enum Question {
+pub enum Question {
     /// Who wrote this field of this node?
     Field(String, String),
     /// Why did this line not run? Without a node, the question is about all of them. `at` is the deadline, if the run goes on after it.

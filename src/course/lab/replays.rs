@@ -11,7 +11,7 @@ use std::ops::Range;
 
 /// A scenario, and the way to run it that shows a failure. It has secret seeds and hidden scenarios, so it is only for the teacher.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub(crate) struct Replay {
+pub struct Replay {
     /// The file of the test, or of an inherited one.
     pub file: String,
     /// The text of the scenario.
@@ -23,7 +23,7 @@ pub(crate) struct Replay {
 
 /// The command that repeats a test. It has only numbers, because it comes from a process that runs a submission.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub(crate) enum ReplayMethod {
+pub enum ReplayMethod {
     /// One run, with the scenario's own seed.
     Once,
     /// One run with this seed, and with a limit of events that the scenario does not have.

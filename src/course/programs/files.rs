@@ -10,6 +10,9 @@ use std::path::{Path, PathBuf};
 use std::sync::LazyLock;
 use std::{fs, io};
 
+/// A source file: its path and its text.
+pub type SourceText = (String, String);
+
 /// The texts of files by their paths.
 pub type FilesInMemory = BTreeMap<PathBuf, String>;
 
@@ -35,7 +38,7 @@ fn in_memory<T>(access: impl FnOnce(&mut FilesInMemory) -> T) -> Option<T> {
 
 /// The kind of an entry of a folder.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Entry {
+pub enum Entry {
     File,
     Folder,
     /// A link, for example.
@@ -43,7 +46,7 @@ pub(crate) enum Entry {
 }
 
 /// Reads a student's file, with the line ends of any system. Bad bytes become U+FFFD, so that a comment costs no points.
-pub(crate) fn read_text(path: &Path) -> io::Result<String> {
+pub fn read_text(path: &Path) -> io::Result<String> {
     let missing = || io::Error::new(io::ErrorKind::NotFound, "there is no such file");
     let text = in_memory(|files| files.get(path).cloned().ok_or_else(missing))
         .unwrap_or_else(|| Ok(decoded_leniently(&read_bytes(path)?).replace("\r\n", "\n")))?;
@@ -82,7 +85,7 @@ pub(crate) fn file_size(path: &Path) -> Option<u64> {
 }
 
 /// Returns the names and the kinds of the entries of a folder.
-pub(crate) fn entries(folder: &Path) -> io::Result<BTreeSet<(String, Entry)>> {
+pub fn entries(folder: &Path) -> io::Result<BTreeSet<(String, Entry)>> {
     let below = |path: &PathBuf| {
         let mut names = path.strip_prefix(folder).ok()?.iter();
         let name = names.next()?.to_string_lossy().into_owned();

@@ -2,8 +2,8 @@
 
 use super::files::{Entry, entries, file_size, read_text};
 use super::imports::follow_imports;
+use crate::SourceText;
 use crate::lab::Hints;
-use crate::similarity::SourceText;
 use pessimist_node::SharedSort;
 use pessimist_program::Language;
 use regex::Regex;
@@ -97,10 +97,7 @@ pub fn program_sources(folder: &Path) -> Result<(Language, Vec<SourceText>), Str
 }
 
 /// Like [`program_sources`], with the teacher's files in place of the student's copies.
-pub(crate) fn sources_with_provided(
-    folder: &Path,
-    provided: &[SourceText],
-) -> Result<(Language, Vec<SourceText>), String> {
+pub fn sources_with_provided(folder: &Path, provided: &[SourceText]) -> Result<(Language, Vec<SourceText>), String> {
     let has_main_file = |language: &Language| file_size(&folder.join(language.main_file())).is_some();
     let language = match Language::ALL.iter().copied().filter(has_main_file).collect::<Vec<_>>()[..] {
         [language] => language,

@@ -1,7 +1,7 @@
 //! Reads the imports of a program, and follows them to its other files.
 
 use super::tokens::{Kind, Token, closing, tokens};
-use crate::similarity::SourceText;
+use crate::SourceText;
 use pessimist_program::Language;
 use std::collections::BTreeSet;
 use std::ops::Range;

@@ -5,7 +5,7 @@ use pessimist_program::Language;
 use std::path::Path;
 
 /// Returns a sentence for a file such as `mine.ron.txt`; `None` for other names.
-pub(crate) fn misnamed(path: &str) -> Option<String> {
+pub fn misnamed(path: &str) -> Option<String> {
     let is_one_of = |ending: &str, all: &[&str]| all.iter().any(|it| it.eq_ignore_ascii_case(ending));
     let (meant, added) = path.rsplit_once('.').filter(|(_, added)| is_one_of(added, &["txt", "rtf"]))?;
     let is_ours =

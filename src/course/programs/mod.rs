@@ -6,7 +6,7 @@ pub mod files;
 pub mod folder;
 pub mod imports;
 pub mod inspection;
-pub(crate) mod misnamed;
+pub mod misnamed;
 pub mod own_tests;
 pub mod public_tests;
 pub mod rules;
@@ -14,7 +14,7 @@ pub(crate) mod script_tests;
 mod snapshots;
 pub mod tester;
 pub mod tokens;
-pub(crate) mod versions;
+pub mod versions;
 
 #[cfg(test)]
 mod tests;

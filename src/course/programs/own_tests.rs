@@ -5,7 +5,7 @@ use super::misnamed::{misnamed, with_plain_extension};
 use super::public_tests::PublicTest;
 use super::script_tests::{ScriptTest, script_tests};
 use crate::assignments::How;
-use crate::grading::examiner::SEEDS;
+use crate::exam::examiner::SEEDS;
 use crate::skeletons::test_list::{PUBLIC, Row};
 use pessimist_program::Language;
 use pessimist_scenario::{Scenario, is_regression_test, searched_conditions};

@@ -1,6 +1,6 @@
 //! The tests that `pessimist test` runs on a program, and those among them that an assignment has.
 
-use super::files::{file_size, read_text};
+use super::files::read_text;
 use super::folder::SETTINGS;
 use super::own_tests::added_tests;
 use crate::assignment_folder::{OWN_PREFIX, at_line};
@@ -62,23 +62,10 @@ impl PublicTest {
 pub fn assignment_tests(name: &str, folder: &Path) -> Result<Vec<PublicTest>, String> {
     let path = folder.join(TEST_LIST);
     let shown = path.display().to_string();
-    let (text, is_own_list) = match (read_text(&path), assignments::test_list(name)) {
-        // A student of release 902e2c5a can have a file with this name, for notes.
-        (Ok(text), None) => (text, true),
-        (Ok(text), Some(_)) if text.contains(PUBLIC) && text.contains("# points") => (text, true),
-        // The folders of that release have no list.
-        (_, Some(ours)) => (ours.to_owned(), false),
-        (Err(error), None) => return Err(without_list(name, folder, &shown, &error)),
-    };
+    let text = read_text(&path).map_err(|error| without_list(name, folder, &shown, &error))?;
     let list = TestList::parse(&text).map_err(|error| at_line(&shown, &text, error))?;
     let mut tests = Vec::new();
-    // An old folder lacks the scenarios that were added later.
-    let is_run = |row: &&Row| {
-        !row.is_hidden()
-            && row.method != Method::Example
-            && (is_own_list || file_size(&folder.join(&row.scenario)).is_some())
-    };
-    for row in list.rows.iter().filter(is_run) {
+    for row in list.rows.iter().filter(|row| !row.is_hidden() && row.method != Method::Example) {
         let kinds = (row.method == Method::Predict).then(|| fact_kinds(row)).transpose();
         let kinds = kinds.map_err(|why| at_line(&shown, &text, (row.line, why)))?;
         tests.push(PublicTest {
@@ -88,7 +75,7 @@ pub fn assignment_tests(name: &str, folder: &Path) -> Result<Vec<PublicTest>, St
         });
     }
     if tests.is_empty() {
-        return Err(format!("there is nothing to test: {} has none of the assignment's scenarios", folder.display()));
+        return Err(format!("there is nothing to test: {shown} lists no public test"));
     }
     Ok([tests, added_tests(&list.rows, folder)].concat())
 }
@@ -101,13 +88,14 @@ pub fn has_hidden_tests(name: &str, folder: &Path) -> bool {
 }
 
 fn without_list(name: &str, folder: &Path, path: &str, error: &io::Error) -> String {
-    let near = nearest(name, assignments::listed_names()).filter(|_| !name.starts_with(OWN_PREFIX));
+    let near =
+        nearest(name, assignments::listed_names()).filter(|near| *near != name && !name.starts_with(OWN_PREFIX));
     match near {
         Some(near) => {
             format!("{}: there is no assignment {name:?}\nnearest: {near}", folder.join(SETTINGS).display())
         }
         None => format!(
-            "{path} cannot be read: {error}\nIt lists the public tests. Copy it from the folder that you were given."
+            "{path} cannot be read: {error}\nIt lists the public tests. Copy it and {PUBLIC} from the folder that you were given, or from a new one."
         ),
     }
 }

@@ -5,7 +5,7 @@
 use super::files::read_text;
 use super::inspection::{inspect, is_among, uses};
 use super::tokens::{Kind, Token, closing, is_definition, tokens};
-use crate::similarity::SourceText;
+use crate::SourceText;
 use crate::skeletons::test_list::Rules;
 use pessimist_program::Language;
 use std::collections::BTreeSet;
@@ -15,7 +15,7 @@ use std::path::Path;
 const HASH_DIGITS: usize = 12;
 
 /// Returns a sentence for each place for which grading does not run a program.
-pub(crate) fn refusals(rules: &Rules, language: Language, sources: &[SourceText]) -> Vec<String> {
+pub fn refusals(rules: &Rules, language: Language, sources: &[SourceText]) -> Vec<String> {
     let own = own_sources(rules, sources);
     let defined = defined_names(language, &own);
     let paths: Vec<&str> = own.iter().map(|(path, _)| path.as_str()).collect();
@@ -48,7 +48,7 @@ pub(crate) fn refusals(rules: &Rules, language: Language, sources: &[SourceText]
 }
 
 /// Returns a sentence for each place that uses files, the network or other processes. Grading runs such code, but confines it.
-pub(crate) fn unneeded_code(rules: &Rules, language: Language, sources: &[SourceText]) -> Vec<String> {
+pub fn unneeded_code(rules: &Rules, language: Language, sources: &[SourceText]) -> Vec<String> {
     let own = own_sources(rules, sources);
     let paths: Vec<&str> = own.iter().map(|(path, _)| path.as_str()).collect();
     let notes = own.iter().flat_map(|(path, text)| inspect(language, path, text, &paths).notes);
@@ -122,7 +122,7 @@ fn has_attribute(class: &[Token], attribute: &str) -> bool {
 }
 
 /// Returns a sentence for each provided file whose code differs in a student's folder.
-pub(crate) fn changed_files(rules: &Rules, folder: &Path) -> Vec<String> {
+pub fn changed_files(rules: &Rules, folder: &Path) -> Vec<String> {
     let mut notes = Vec::new();
     for (path, hash) in &rules.provided_files {
         // The library has a note of its own, because no program runs with that copy.

@@ -5,14 +5,13 @@ use super::folder::program_sources;
 use super::public_tests::PublicTest;
 use super::rules::{changed_files, refusals, unneeded_code};
 use super::snapshots::{Files, Snapshot};
-use crate::assignment_folder::AssignmentFolder;
 use crate::assignments::How;
 use crate::lab::predictions::compare_text;
 use crate::lab::{Command, FailureKind, Finding, Hints, Lab, Passed, cannot_be_run, facts};
 use crate::skeletons::test_list::{Rules, ScriptName, TEST_LIST, TestList};
 use pessimist_check::Ruling;
 use pessimist_node::FactKind;
-use pessimist_program::{Language, Program};
+use pessimist_program::Program;
 use pessimist_scenario::Registry;
 use std::path::Path;
 
@@ -130,26 +129,21 @@ impl Tester<'_> {
     }
 
     /// Returns what `grade` would say about sources that it refuses or replaces.
-    pub fn refusals(&self, ours: Option<&AssignmentFolder>) -> Vec<String> {
+    pub fn refusals(&self) -> Vec<String> {
         let Ok((language, sources)) = program_sources(self.folder) else { return Vec::new() };
-        let rules = self.rules(language, ours);
+        let rules = self.rules();
         [refusals(&rules, language, &sources), changed_files(&rules, self.folder)].concat()
     }
 
     /// Returns what `grade` would note about code that it runs, but that can fail in its confinement.
-    pub fn unneeded_code(&self, ours: Option<&AssignmentFolder>) -> Vec<String> {
+    pub fn unneeded_code(&self) -> Vec<String> {
         let Ok((language, sources)) = program_sources(self.folder) else { return Vec::new() };
-        unneeded_code(&self.rules(language, ours), language, &sources)
+        unneeded_code(&self.rules(), language, &sources)
     }
 
-    /// The folders of earlier releases do not have the rules, so they come from `ours`.
-    fn rules(&self, language: Language, ours: Option<&AssignmentFolder>) -> Rules {
+    fn rules(&self) -> Rules {
         let list = read_text(&self.folder.join(TEST_LIST)).ok().and_then(|text| TestList::parse(&text).ok());
-        let mut rules = list.unwrap_or_default().rules;
-        if let Some(ours) = ours.filter(|_| rules.provided_files.is_empty()) {
-            rules = ours.rules(language);
-        }
-        rules
+        list.unwrap_or_default().rules
     }
 
     fn check_prediction(

@@ -4,11 +4,11 @@ use super::folder::{Settings, program_sources};
 use super::inspection::{Inspection, inspect};
 use super::rules::refusals;
 use super::tokens::statements;
-use crate::grading::write;
 use crate::lab::Hints;
 use crate::skeletons::test_list::{Rules, TestList, check_forbidden};
 use pessimist_program::Language::{self, Go, Java, JavaScript, Python};
 use pessimist_trace::files::PrivateFolder;
+use pessimist_trace::files::write_with_folders as write;
 
 #[test]
 fn settings_are_read_and_mistakes_reported() {

@@ -5,9 +5,9 @@
 
 use super::edn::{Edn, Reader};
 use super::values::Values;
-use super::write::written;
 use super::{Entries, JSON, JSON_LINES, Kind, Mistake, json};
 use pessimist_check::Ending;
+use pessimist_check::client_history::edn::written;
 use pessimist_check::client_history::{Call, Conflict, Point};
 use pessimist_node::{Datum, Key, Op};
 use std::collections::{BTreeMap, BTreeSet};

@@ -25,7 +25,6 @@ mod transactions;
 mod values;
 mod verdict;
 mod versions;
-mod write;
 
 #[cfg(test)]
 mod brute_force_tests;
@@ -42,7 +41,6 @@ pub use pairing::Kind;
 pub use schedule::is_schedule;
 pub use transactions::{RecordedTransactions, read_transactions};
 pub use verdict::{Check, CheckError, HistoryReport, Object, check_schedule};
-pub use write::write_edn;
 
 use crate::dates::impossible_date;
 use edn::{Edn, Reader};

@@ -1,7 +1,8 @@
 //! Tests of recorded histories: accepted and refused input, and verdicts that others have published.
 
-use super::{Initial, Kind, read, read_transactions, write_edn};
+use super::{Initial, Kind, read, read_transactions};
 use pessimist_check::Ending;
+use pessimist_check::client_history::edn::write_edn;
 use pessimist_check::client_history::{Budget, Call, Judgement, Meaning, Point, linearizable};
 use pessimist_check::transactions::{Isolation, Judge, Verdict, asked};
 use pessimist_node::{self as node, Datum, Op};

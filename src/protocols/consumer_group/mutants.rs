@@ -2,7 +2,8 @@
 
 use super::disk::Write;
 use super::{Commit, Config as CorrectConfig, ConsumerGroup, Msg};
-use crate::mutant::{self, Mutation, settings_with_bug};
+use crate::mutant::{self, Mutation};
+use crate::settings::settings_with_bug;
 use pessimist_node::{Ctx, Effect, Node, NodeId, OperationId, SortedSet};
 use serde::{Deserialize, Serialize};
 

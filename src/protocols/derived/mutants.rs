@@ -2,7 +2,8 @@
 
 use super::store::{Keeper, Write};
 use super::{CAPTURE, COMPACTION, Config as CorrectConfig, Derived, Msg, OUTBOX, STORES, has_outbox};
-use crate::mutant::{self, Mutation, settings_with_bug};
+use crate::mutant::{self, Mutation};
+use crate::settings::settings_with_bug;
 use pessimist_node::{Ctx, Effect, LocalSpan, Node, NodeId, Op, rule};
 use serde::{Deserialize, Serialize};
 

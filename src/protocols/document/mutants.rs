@@ -3,7 +3,8 @@
 use super::change::Id;
 use super::sync::{Heads, Msg};
 use super::{Config as CorrectConfig, Document};
-use crate::mutant::{self, Mutation, settings_with_bug};
+use crate::mutant::{self, Mutation};
+use crate::settings::settings_with_bug;
 use pessimist_node::{Ctx, Effect, Fact, NodeId, SortedSet, node_value};
 use serde::Deserialize;
 

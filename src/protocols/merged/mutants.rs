@@ -2,7 +2,8 @@
 
 use super::object::{Edit, Object, Objects};
 use super::{Change, Config as CorrectConfig, Data, Merged, Msg, OPERATION, STATE, describe};
-use crate::mutant::{self, Mutation, settings_with_bug};
+use crate::mutant::{self, Mutation};
+use crate::settings::settings_with_bug;
 use pessimist_node::{Ctx, Node, NodeId, retract, rule};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;

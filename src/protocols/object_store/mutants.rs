@@ -1,7 +1,8 @@
 //! Common mistakes of programs that write to an object store, made on purpose.
 
 use super::{Config as CorrectConfig, MANIFEST, Manifest, Msg, Object, ObjectStore, tell_bucket};
-use crate::mutant::{self, Mutation, settings_with_bug};
+use crate::mutant::{self, Mutation};
+use crate::settings::settings_with_bug;
 use pessimist_node::{Ctx, Node, NodeId, OperationId};
 use serde::{Deserialize, Serialize};
 

@@ -2,7 +2,8 @@
 
 use super::broker::Broker;
 use super::{Config as CorrectConfig, Msg, Partition};
-use crate::mutant::{self, Mutation, settings_with_bug, speak_first};
+use crate::mutant::{self, Mutation, speak_first};
+use crate::settings::settings_with_bug;
 use pessimist_node::{Ctx, Effect, Node, NodeId};
 use serde::{Deserialize, Serialize};
 

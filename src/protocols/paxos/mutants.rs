@@ -2,7 +2,8 @@
 
 use super::proposer::{Phase, highest_vote, majority};
 use super::{ACCEPTORS, Ballot, Config as CorrectConfig, Msg, Notes, PAXOS, Paxos, Proposer, Vote};
-use crate::mutant::{self, Mutation, settings_with_bug};
+use crate::mutant::{self, Mutation};
+use crate::settings::settings_with_bug;
 use pessimist_node::{Ctx, Effect, Node, NodeId, rule};
 use serde::{Deserialize, Serialize};
 

@@ -2,7 +2,8 @@
 
 use super::table::Write;
 use super::{Config as CorrectConfig, Msg, Percolator};
-use crate::mutant::{self, Mutation, settings_with_bug};
+use crate::mutant::{self, Mutation};
+use crate::settings::settings_with_bug;
 use pessimist_node::{Ctx, Effect, Node, NodeId};
 use serde::{Deserialize, Serialize};
 

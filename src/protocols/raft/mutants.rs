@@ -7,7 +7,8 @@ use super::changes::is_change;
 use super::messages::{AppendEntries, Msg, PreVote, RequestVote, Term};
 use super::storage::Write;
 use super::{Config as RaftConfig, Raft, Replica, Timer};
-use crate::mutant::{self, Mutation, settings_with_bug};
+use crate::mutant::{self, Mutation};
+use crate::settings::settings_with_bug;
 use pessimist_node::{Cluster, Ctx, Effect, Node, NodeId, Operation, retract, rule};
 use serde::{Deserialize, Serialize};
 

@@ -1,7 +1,8 @@
 //! Common mistakes in services, made on purpose.
 
 use super::{Config as CorrectConfig, Msg, Service};
-use crate::mutant::{self, Mutation, settings_with_bug};
+use crate::mutant::{self, Mutation};
+use crate::settings::settings_with_bug;
 use pessimist_node::{Ctx, Effect, LocalSpan, Node, NodeId, OperationId, SortedMap, node_value};
 use serde::{Deserialize, Serialize};
 

@@ -5,7 +5,8 @@ use super::says::shards_of;
 use super::server::Server;
 use super::storage::{Entry, Write};
 use super::{Config as CorrectConfig, MOVE, Msg, Shards};
-use crate::mutant::{self, Mutation, settings_with_bug};
+use crate::mutant::{self, Mutation};
+use crate::settings::settings_with_bug;
 use pessimist_node::{Ctx, Effect, Node, NodeId, SortedMap, retract, rule};
 use serde::{Deserialize, Serialize};
 

@@ -1,7 +1,8 @@
 //! Common mistakes with shared texts, made on purpose.
 
 use super::{Act, Config as Settings, Device, Edit, Msg, Timer};
-use crate::mutant::{self, Mutation, settings_with_bug};
+use crate::mutant::{self, Mutation};
+use crate::settings::settings_with_bug;
 use pessimist_node::{Ctx, Effect, Node, NodeId};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;

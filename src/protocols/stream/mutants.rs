@@ -1,7 +1,8 @@
 //! Common mistakes in flows with checkpoints, made on purpose.
 
 use super::{Config as CorrectConfig, Msg, Saved, Stream};
-use crate::mutant::{self, Mutation, settings_with_bug};
+use crate::mutant::{self, Mutation};
+use crate::settings::settings_with_bug;
 use pessimist_node::{Ctx, Node, NodeId};
 use serde::{Deserialize, Serialize};
 

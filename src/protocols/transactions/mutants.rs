@@ -6,7 +6,8 @@ use super::{
     COMMIT, Config as CorrectConfig, Isolation, LOCKING, Msg, SERIALIZABLE, SNAPSHOT, Timestamp, Transactions, Txn,
     name,
 };
-use crate::mutant::{self, Mutation, settings_with_bug};
+use crate::mutant::{self, Mutation};
+use crate::settings::settings_with_bug;
 use pessimist_node::{Ctx, Effect, Key, Node, NodeId, retract, rule, rule_log};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;

@@ -110,12 +110,15 @@ pub enum Origin {
     Program,
 }
 
+/// The beginnings of the paths of our protocols' types and of their wrappers.
+const OUR_CRATES: [&str; 3] = ["pessimist_protocols::", "pessimist_node::", "pessimist::"];
+
 /// Returns the origin of the protocol with this name.
 pub fn origin_of(registry: &Registry, name: &str) -> Option<Origin> {
     let protocol = registry.find(name)?;
     // Our wrappers are generic, so a path into another crate can be anywhere in the name of the type.
     let mut paths = protocol.node.split(['<', '>', ',', ' ']).filter(|path| !path.is_empty());
-    let is_ours = |path: &str| path.starts_with("pessimist_protocols::") || path.starts_with("pessimist::");
+    let is_ours = |path: &str| OUR_CRATES.iter().any(|name| path.starts_with(name));
     Some(match protocol.declared {
         Some(_) => Origin::Program,
         None if paths.all(is_ours) => Origin::BuiltIn,

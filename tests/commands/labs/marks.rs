@@ -176,13 +176,16 @@ fn a_test_that_the_solution_cannot_take_costs_no_points() {
 fn code_that_has_started_with_a_newer_version_gets_no_mark() {
     let folder = assignment("newer", "");
     hand_in_solution(&folder, "ann");
-    // Only grading gives the library this option, so it stands for a feature that only the student's Python has.
+    // This file stands for a feature that only the student's Python has.
+    let feature = folder.0.join("feature");
     folder.change(
         "ann/main.py",
         "from pessimist",
-        "import sys; assert 'graded' not in sys._xoptions, 'AT_HOME'\nfrom pessimist",
+        &format!("import os; assert os.path.exists({feature:?}), 'AT_HOME'\nfrom pessimist"),
     );
+    folder.write("feature", "");
     folder.expect(0, &["test", "ann"]);
+    std::fs::remove_file(feature).unwrap();
     assert_has(&grade(&folder, 0, "ann"), &["0 of 1 test", "grading used Python 3."]);
 
     folder.change("ann/tested-with.txt", "Python 3.", "Python 3.9");

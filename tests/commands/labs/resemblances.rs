@@ -3,8 +3,9 @@
 use super::ours::SOURCES;
 use super::read;
 use pessimist::program::Language;
-use pessimist_course::similarity::{References, SourceText, compare};
+use pessimist_course::SourceText;
 use pessimist_course::{AssignmentFolder, TEMPLATE};
+use pessimist_grading::similarity::{References, compare};
 use regex::Regex;
 
 /// Returns the reference that a submission resembles: "solution", or the description of a sample.

@@ -24,9 +24,9 @@ fn wrong_commands_are_refused_with_what_is_accepted() {
     assert_has(&folder.expect(2, &["test", "crate"]), &["cargo test"]);
     folder.expect(0, &["new", "lab", "--assignment", "gossip", "--language", "Python"]);
     assert_has(&folder.expect(2, &["test", "lab", "--only", "raft"]), &["\n  the prediction is correct"]);
-    folder.write("lab/pessimist.toml", "\u{feff}assignment = \"gosip\"\r\n");
-    // Without a list, as in the folders of release 902e2c5a, the name chooses the tests.
     std::fs::remove_file(folder.0.join("lab/tests.txt")).unwrap();
+    assert_has(&folder.expect(3, &["test", "lab"]), &["tests.txt cannot be read", "from a new one"]);
+    folder.write("lab/pessimist.toml", "\u{feff}assignment = \"gosip\"\r\n");
     assert_has(&folder.expect(3, &["test", "lab"]), &["there is no assignment \"gosip\"\nnearest: gossip"]);
 }
 

@@ -61,8 +61,4 @@ fn go_builds_with_the_version_in_its_module() {
     assert_eq!(run().0, 0);
     write(&program, "go.mod", "module tea\n\ngo 1.21\n");
     assert!(run().1.contains("requires go1.22"));
-
-    // The starter of version 0.7.0 names 1.21, but was built with the latest version.
-    write(&program, "go.mod", "module protocol\n\ngo 1.21\n");
-    assert_eq!(run().0, 0);
 }

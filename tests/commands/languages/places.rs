@@ -157,9 +157,7 @@ fn javascript_prints_any_value() {
 
 #[test]
 #[ignore = "needs Node.js"]
-fn javascript_refuses_a_timer_in_seconds_unless_it_is_graded() {
-    let ask =
-        |arguments| Instance::start("seconds", Language::JavaScript, "parts/base.mjs", arguments).ask("seconds");
-    assert_refused(&ask(&[]), &["'0.15s' or '0.15ms'", "main.mjs:"]);
-    assert_eq!(ask(&["--graded"])["do"], json!([["timer", "tick", 0.15, {}]]));
+fn javascript_refuses_a_timer_in_seconds() {
+    let answer = Instance::start("seconds", Language::JavaScript, "parts/base.mjs", &[]).ask("seconds");
+    assert_refused(&answer, &["'0.15s' or '0.15ms'", "main.mjs:"]);
 }

@@ -4,7 +4,7 @@ use super::Grade;
 use super::inputs::Inputs;
 use crate::error::CliError;
 use crate::output::message;
-use pessimist_course::{Confinement, Gap};
+use pessimist_grading::{Confinement, Gap};
 use pessimist_trace::files::user_folder;
 use std::path::{Path, PathBuf};
 

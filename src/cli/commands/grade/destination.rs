@@ -6,7 +6,7 @@ use crate::error::CliError;
 use crate::files::sink::write_file;
 use crate::files::source::InputFiles;
 use crate::output::{message, print};
-use pessimist_course::{Adjustments, Graded, create_private_files, gradescope_refusal, keep_private};
+use pessimist_grading::{Adjustments, Graded, create_private_files, gradescope_refusal, keep_private};
 use pessimist_trace::shown;
 use std::path::Path;
 

@@ -8,10 +8,12 @@ use crate::files::source::{self, InputFiles};
 use crate::invocation::Invocation;
 use crate::output::message;
 use pessimist_course::assignments::Assignment;
-use pessimist_course::grading::{Class, LateRule, Roster, name_of};
-use pessimist_course::{
-    AssignmentFolder, HandedIn, OWN_PREFIX, Sources, Submission, Unmarked, add_doubts, add_gradescope, add_unmarked,
-    describe_deadline, gradescope_metadata, memo, renamed, withhold_others,
+use pessimist_course::exam::memo;
+use pessimist_course::{AssignmentFolder, OWN_PREFIX, Sources};
+use pessimist_grading::{Class, LateRule, Roster, name_of};
+use pessimist_grading::{
+    HandedIn, Submission, Unmarked, add_doubts, add_gradescope, add_unmarked, describe_deadline, gradescope_metadata,
+    renamed, withhold_others,
 };
 use pessimist_scenario::nearest;
 use pessimist_trace::shown;

@@ -6,7 +6,7 @@ use crate::files::sink::try_writing;
 use crate::files::source::InputFiles;
 use crate::output::message;
 use pessimist_course::assignments::Assignment;
-use pessimist_course::{ADJUSTMENTS, Adjustments, RECORD, Record, keep_private};
+use pessimist_grading::{ADJUSTMENTS, Adjustments, RECORD, Record, keep_private};
 use pessimist_trace::shown;
 use std::collections::BTreeMap;
 use std::fs;

@@ -9,13 +9,15 @@ use crate::files::source::InputFiles;
 use crate::invocation::Invocation;
 use crate::output::{message, print};
 use pessimist_course::assignments::Assignment;
-use pessimist_course::grading::{Gradebook, Grader, Marked, Report, rust_files};
-use pessimist_course::similarity::{Reference, References, Similarity, SourceText, compare};
+use pessimist_course::handing_in::replays::REPLAYS;
 use pessimist_course::starter_crate::{self, Source};
-use pessimist_course::{
-    AssignmentFolder, CanvasImport, Graded, MoodleImport, REPLAYS, Record, changed_points, earlier_memos, is_program,
-    keep_earlier_marks, program_sources, replay_files,
+use pessimist_course::{AssignmentFolder, is_program, program_sources};
+use pessimist_course::{Reference, SourceText};
+use pessimist_grading::similarity::{References, Similarity, compare};
+use pessimist_grading::{
+    CanvasImport, Graded, MoodleImport, Record, changed_points, earlier_memos, keep_earlier_marks, replay_files,
 };
+use pessimist_grading::{Gradebook, Grader, Marked, Report, rust_files};
 use pessimist_trace::{count_of, shown};
 use std::collections::BTreeMap;
 use std::fs;

@@ -4,7 +4,7 @@ use super::Grade;
 use super::marks_folder::read_record;
 use crate::error::CliError;
 use crate::output::message;
-use pessimist_course::{draw_secret, keep_secret, read_secret};
+use pessimist_grading::{draw_secret, keep_secret, read_secret};
 use pessimist_trace::files::user_folder;
 use std::path::{Path, PathBuf};
 

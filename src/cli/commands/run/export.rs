@@ -1,18 +1,16 @@
-//! Exports a run for other tools, as a picture, or as a page that plays it, and draws the logs of other systems.
+//! Exports a run for other tools, as a picture, or as a page that plays it.
 
 use super::{Format, Run, form};
-use crate::error::{CliError, Exit};
-use crate::files::log_file::{log_command, read_whole_execution, refuse_unreadable};
+use crate::error::CliError;
 use crate::files::sink::write_to;
 use crate::invocation::Invocation;
 use crate::output::{for_others, message};
 use crate::prepared_run::PreparedRun;
 use clap::ValueEnum;
+use pessimist_check::client_history::edn::write_edn;
 use pessimist_check::client_history::of_run;
-use pessimist_import::history::write_edn;
-use pessimist_import::vector_log::{printable, whole_trace};
 use pessimist_node::{EventId, SimSpan, SimTime};
-use pessimist_report::diagram::{Drawing, Figure, MERMAID_LIMIT, html, mermaid, mermaid_overflow, svg, window};
+use pessimist_report::diagram::{Drawing, Figure, MERMAID_LIMIT, window};
 use pessimist_report::with_variant;
 use pessimist_report::{Film, Filmed, page};
 use pessimist_scenario::RecordedRun;
@@ -199,7 +197,7 @@ fn caption(run: &Run, prepared: &PreparedRun, exported: &Exported<'_>, digest: &
 }
 
 /// Returns a format's name on the command line.
-fn name_of(format: Format) -> String {
+pub(super) fn name_of(format: Format) -> String {
     format.to_possible_value().map_or_else(String::new, |value| value.get_name().to_owned())
 }
 
@@ -241,82 +239,4 @@ fn time_option(nanos: u64) -> String {
 pub fn export_edn(invocation: &Invocation, run: &Run, opened: &RecordedRun) -> Result<(), CliError> {
     let calls = of_run(opened.judge.history(), opened.judge.cluster());
     write_to(&invocation.inputs, run.out.as_deref(), |out| Ok(out.clone().write_all(write_edn(&calls).as_bytes())?))
-}
-
-/// Writes a picture of a log, or joins its files to one for ShiViz.
-pub fn draw_log(invocation: &Invocation, run: &Run) -> Result<Exit, CliError> {
-    let name = &run.which.scenario;
-    let command = |command, more: &[&str]| log_command(&invocation.printer, command, name, &run.logs, more);
-    let write = match run.format {
-        Format::Svg => svg,
-        Format::Html => html,
-        Format::Mermaid => mermaid,
-        Format::Shiviz => shiviz,
-        _ => {
-            refuse_unreadable(&invocation.inputs, name, &run.logs)?;
-            return Err(CliError::usage(format!(
-                "{name} is the log of another system, which cannot be run again\n\
-                count its events:  {}\nwalk through it:   {}\ndraw it:           {}",
-                command("stats", &[]),
-                command("view", &[]),
-                command("run", &["--format", "svg"])
-            )));
-        }
-    };
-    refuse_options_for_log(run)?;
-    let (title, log) = read_whole_execution(&invocation.inputs, name, &run.logs)?;
-    let events = log.events.len();
-    if events > MOST_DRAWN && run.format != Format::Shiviz {
-        return Err(CliError::usage(format!(
-            "a picture shows at most {MOST_DRAWN} events, found {events}\nwalk through all of them:  {}",
-            command("view", &[])
-        )));
-    }
-    let trace = if run.format == Format::Shiviz { whole_trace(&log) } else { log.trace() };
-    let trace = trace.map_err(|mistake| CliError::wrong(format!("{name}: {mistake}\n{}", mistake.accepted)))?;
-    let again = command("run", &["--format", &name_of(run.format)]);
-    let pairs = log.pairs();
-    let [events, hosts, ordered, concurrent] =
-        [events as u64, log.hosts.len() as u64, pairs.ordered, pairs.concurrent].map(grouped);
-    let exported = Exported {
-        trace: &trace,
-        name: title.clone(),
-        title,
-        caption: vec![
-            printable(&for_others(&again)),
-            format!("{events} events, {hosts} hosts, {ordered} ordered and {concurrent} concurrent pairs"),
-        ],
-        from: SimTime::ZERO,
-        end: SimTime::ZERO,
-    };
-    if run.format == Format::Mermaid && mermaid_overflow(&exported).is_some() {
-        return Err(CliError::usage(format!(
-            "Mermaid draws at most {} characters, and these {events} events need more\ndraw them as a picture:  {}",
-            grouped(MERMAID_LIMIT as u64),
-            command("run", &["--format", "svg"])
-        )));
-    }
-    write_to(&invocation.inputs, run.out.as_deref(), |out| Ok(write(&exported, &mut out.clone())?))?;
-    Ok(Exit::Met)
-}
-
-/// Rejects the options that need a run of our own.
-fn refuse_options_for_log(run: &Run) -> Result<(), CliError> {
-    let which = &run.which;
-    let given = [
-        ("--seed", which.seed.is_some()),
-        ("--variant", which.variant.is_some()),
-        ("--but", !which.but.is_empty()),
-        ("--from", run.from.is_some()),
-        ("--until", run.until.is_some()),
-        ("--figure", run.form.figure.is_some()),
-        ("--at", !run.form.at.is_empty()),
-        ("--narrate", run.narrate),
-    ];
-    match given.iter().find(|(_, is_given)| *is_given) {
-        Some((option, _)) => {
-            Err(CliError::usage(format!("{option} does not work with {}, the log of another system", which.scenario)))
-        }
-        None => Ok(()),
-    }
 }

@@ -1,6 +1,8 @@
 //! `run`: one run, printed as a story, as a list of events, or as a trace.
 
 mod export;
+#[cfg(feature = "all-commands")]
+mod foreign_log;
 mod form;
 mod questions;
 mod retest;
@@ -11,6 +13,7 @@ use crate::files::log_file::{LogOptions, is_log};
 use crate::files::service_log::is_service_log;
 use crate::files::sink::{try_writing, write_to};
 use crate::invocation::Invocation;
+use crate::left_out::unless_left_out;
 use crate::output::{medium, message, print_to};
 use crate::prepared_run::PreparedRun;
 use crate::prepared_run::changes::{Changed, RunWithHistory, changed, early_end, for_scenario};
@@ -103,7 +106,7 @@ pub fn run(invocation: &Invocation, run: &Run) -> Result<Exit, CliError> {
     let name = &run.which.scenario;
     if !is_service_log(invocation, name)? && is_log(&invocation.inputs, name, &run.logs)? {
         invocation.settings.refuse_for_log(name)?;
-        return export::draw_log(invocation, run);
+        return unless_left_out!(LOGS, foreign_log::draw_log(invocation, run));
     }
     refuse_from_without_picture(run)?;
     form::refuse_misfits(run)?;

@@ -8,9 +8,9 @@ use crate::invocation::Invocation;
 use crate::program::Time;
 use crate::progress::{interrupted, interruptible};
 use pessimist_explore::{ProcessMark, ProgramFiles, ProgramMark};
-use pessimist_maelstrom::Settings;
 use pessimist_node::{StableHasher, digest};
 use pessimist_program::{Language, split};
+use pessimist_scenario::is_maelstrom;
 use pessimist_scenario::{Failure, Origin, Runner, Scenario, origin_of};
 use pessimist_trace::{Digest, Lines};
 use std::collections::BTreeMap;
@@ -101,11 +101,8 @@ fn process_mark(
         // The sweep reports the failure.
         Err(_) => String::new(),
     };
-    let named = match Settings::from_scenario(scenario) {
-        Some(_) => invocation.bin.as_ref().map(|open| &open.named),
-        None => invocation.program.named.as_ref(),
-    };
-    let mut files = named.map(|named| files_of(named)).unwrap_or_default();
+    let named = if is_maelstrom(scenario) { &invocation.printer.bin } else { &invocation.program.named };
+    let mut files = named.as_ref().map(|named| files_of(named)).unwrap_or_default();
     let out = out.canonicalize().ok();
     files.data.retain(|file| Some(file) != out.as_ref() && !invocation.program.has_changed_since_start(file));
     let code = MarkedFile::from_paths(&files.code)?;

@@ -12,12 +12,14 @@ use crate::output::{CommandPrinter, message, print};
 use crate::shell::quoted;
 use clap::Args;
 use pessimist_check::Ruling;
+use pessimist_course::exam::origins::changed_scenarios;
+use pessimist_course::exam::origins::copied_scenarios;
 use pessimist_course::{
     AssignmentFolder, Command, Hints, PROGRAM_CONDITIONS, PublicTest, SETTINGS, Settings, Tested, Tester,
-    assignment_tests, changed_scenarios, copied_scenarios, has_hidden_tests, is_program, misnamed_files, own_tests,
-    serve, sheet_tests,
+    assignment_tests, has_hidden_tests, is_program, misnamed_files, own_tests, sheet_tests,
 };
 use pessimist_explore::{Conclusion, Scorecard};
+use pessimist_grading::serve;
 use pessimist_maelstrom::{has_go_tests, raft_in};
 use pessimist_trace::{COLUMNS, count_of, cut, hung, listed, width};
 use rounds::{Results, failure_text, take_all, take_sheet};
@@ -130,9 +132,9 @@ pub fn test(invocation: &Invocation, test: &Test) -> Result<Exit, CliError> {
     }
     let ours = invocation.sources.and_then(|sources| AssignmentFolder::from_sources(sources, name));
     let given = ours.as_ref().map(AssignmentFolder::public_scenarios).unwrap_or_default();
-    let unneeded = [changed_scenarios(folder, &given), tester.unneeded_code(ours.as_ref())].concat();
+    let unneeded = [changed_scenarios(folder, &given), tester.unneeded_code()].concat();
     unneeded.iter().try_for_each(|note| print(&hung("NOTE  ", &pessimist_trace::shown(note)).join("\n")))?;
-    let mut refusals = tester.refusals(ours.as_ref());
+    let mut refusals = tester.refusals();
     if let Subject::Graded(graded) = &subject {
         let mut findings = results.finished.iter().filter_map(|(_, tested)| tested.finding());
         findings.find_map(|it| describe_limits(&it.to_string())).iter().try_for_each(|note| print(note))?;

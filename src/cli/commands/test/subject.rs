@@ -3,7 +3,7 @@
 use crate::error::{CliError, Exit};
 use crate::output::message;
 use crate::program::{note_edited_library, open, start_command};
-use pessimist_course::AsGraded;
+use pessimist_grading::AsGraded;
 use pessimist_program::{Program, StartError, is_machine_error};
 use pessimist_trace::{hung, shown};
 use std::path::{Path, PathBuf};

@@ -2,8 +2,8 @@
 
 use crate::invocation::Invocation;
 use pessimist_course::{Rules, SourceDocumentation, compiled_text};
-use pessimist_maelstrom::Settings;
 use pessimist_program::SourceFolder;
+use pessimist_scenario::is_maelstrom;
 use pessimist_scenario::{Origin, Scenario, origin_of};
 use pessimist_tui::{BoxText, Lesson, ReadSource};
 use std::path::{Path, PathBuf};
@@ -11,7 +11,7 @@ use std::sync::Arc;
 
 /// Adds the files of protocols in Rust to a lesson. A program's files come with its answers.
 pub fn with_code(lesson: Lesson, invocation: &Invocation, scenario: &Scenario) -> Lesson {
-    if Settings::from_scenario(scenario).is_some() {
+    if is_maelstrom(scenario) {
         return lesson.with_code(Arc::new(|_| Err("nodes for Maelstrom name no lines".to_owned())), None);
     }
     let origin = origin_of(&invocation.registry, &scenario.protocol.name);

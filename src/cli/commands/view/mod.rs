@@ -4,6 +4,8 @@
 mod branches;
 #[cfg(feature = "tui")]
 mod code;
+#[cfg(all(feature = "tui", feature = "all-commands"))]
+mod foreign_log;
 #[cfg(feature = "tui")]
 mod screen;
 #[cfg(feature = "tui")]
@@ -92,7 +94,14 @@ pub fn view(invocation: &Invocation, view: &View) -> Result<Exit, CliError> {
         )));
     }
     // The debugger must restore the terminal when it ends, and it handles Ctrl-C as a key.
-    interruptible(|| if is_log { screen::view_log(invocation, view) } else { screen::view(invocation, view) })
+    interruptible(|| if is_log { view_log(invocation, view) } else { screen::view(invocation, view) })
+}
+
+fn view_log(invocation: &Invocation, view: &View) -> Result<Exit, CliError> {
+    cfg_select! {
+        all(feature = "tui", feature = "all-commands") => foreign_log::view_log(invocation, view),
+        _ => Err(crate::left_out::refusal(crate::left_out::LOGS)),
+    }
 }
 
 /// Returns the command that prints the story of a run.
@@ -114,10 +123,6 @@ mod screen {
     }
 
     pub fn view(_: &Invocation, _: &View) -> Result<Exit, CliError> {
-        Ok(Exit::Usage)
-    }
-
-    pub fn view_log(_: &Invocation, _: &View) -> Result<Exit, CliError> {
         Ok(Exit::Usage)
     }
 }

@@ -1,4 +1,4 @@
-//! Opens the debugger with a run or with another system's log.
+//! Opens the debugger with a run, or the scenario browser.
 
 use super::branches::BranchRunner;
 use super::code::{with_boxes, with_code};
@@ -8,17 +8,13 @@ use crate::catalog::{Found, Index, course, outlines};
 use crate::error::{CliError, Exit};
 use crate::files::config;
 use crate::files::folders::{score_file, state_folder};
-use crate::files::input::{parse_event, parse_moment};
-use crate::files::log_file::{log_command, read_execution};
+use crate::files::input::parse_moment;
 use crate::invocation::Invocation;
 use crate::output::message;
 use crate::prepared_run::changes::prepare_with_changes;
 use crate::prepared_run::recorded::RecordedTrace;
 use crate::watch::Watched;
-use pessimist_import::vector_log::LogSession;
-use pessimist_node::EventId;
 use pessimist_report::with_variant;
-use pessimist_scenario::Session as _;
 use pessimist_tui::scores::ScoreWriter;
 use pessimist_tui::{Asking, Entry, Future, Futures, Listing, Place, Run, Score, Show, Theme, browse_course};
 use std::cell::LazyCell;
@@ -134,47 +130,9 @@ pub fn view(invocation: &Invocation, view: &View) -> Result<Exit, CliError> {
 }
 
 /// Returns the colour theme: the requested one, or none if the terminal does not use colours.
-fn theme(asked: Option<Theme>, config: config::Config, color: Color) -> Theme {
+pub(super) fn theme(asked: Option<Theme>, config: config::Config, color: Color) -> Theme {
     match color.is_used_on(&std::io::stdout()) {
         true => asked.or(config.theme).unwrap_or_default(),
         false => Theme::None,
     }
-}
-
-/// Opens another system's log in the debugger.
-pub fn view_log(invocation: &Invocation, view: &View) -> Result<Exit, CliError> {
-    let config = config::load()?;
-    let name = &view.which.scenario;
-    let (title, log) = read_execution(&invocation.inputs, name, &view.logs)?;
-    let session = LogSession::new(&log).map_err(|mistake| CliError::wrong(format!("{name}: {mistake}")))?;
-    let start = view.at.as_deref().map(|text| start(text, &session)).transpose()?;
-    let skipped = match log.passed_over {
-        0 => String::new(),
-        lines => format!(" Lines that belong to no event: {lines}."),
-    };
-    pessimist_tui::view(Show {
-        name: title,
-        title: "the log of another system".to_owned(),
-        look: format!(
-            "Clocks tell the order. True times and states are unknown. Hosts: {}.{skipped}",
-            log.hosts.join(" ")
-        ),
-        start,
-        ascii: view.ascii || config.ascii,
-        theme: theme(view.theme, config, invocation.color),
-        command_run: log_command(&invocation.printer, "stats", name, &view.logs, &[]),
-        command_view: log_command(&invocation.printer, "view", name, &view.logs, &[]),
-        ..Show::from_session(Box::new(session), name)
-    })?;
-    Ok(Exit::Met)
-}
-
-/// Returns the event at which to start. Logs contain no times.
-fn start(text: &str, session: &LogSession) -> Result<EventId, CliError> {
-    if text.starts_with('e') {
-        return parse_event(text, session.trace());
-    }
-    Err(CliError::usage(format!(
-        "expected an event such as e131, found {text:?}: logs of other systems have no times"
-    )))
 }

@@ -3,7 +3,8 @@
 use super::says::content;
 use super::{ABD, QUORUMS, SIBLINGS, SLOPPY, store_rule};
 use super::{Client, Config, Held, Leaderless, Msg, Replica, Versions, Write};
-use crate::mutant::{self, Mutation, settings_with_bug};
+use crate::mutant::{self, Mutation};
+use crate::settings::settings_with_bug;
 use crate::versions::Siblings;
 use crate::words::counted;
 use pessimist_node::{Ctx, Datum, Effect, Key, Node, NodeId, retract, rule};

@@ -1,8 +1,9 @@
 //! Common mistakes with several leaders, made on purpose.
 
 use super::{Config as Settings, Leader, MULTI_LEADER, Msg, MultiLeader, Request, Resolve, Write, says};
-use crate::mutant::{self, Mutation, settings_with_bug};
+use crate::mutant::{self, Mutation};
 use crate::replication::phrases::{assignment, short};
+use crate::settings::settings_with_bug;
 use crate::words::counted;
 use pessimist_node::{Ctx, Datum, Effect, Node, NodeId, Op, retract, rule};
 use serde::{Deserialize, Serialize};

@@ -3,7 +3,8 @@
 use super::messages::{Epoch, Msg, Place};
 use super::storage::Write;
 use super::{Config as LeaderConfig, FAILOVER, Monitor, REPLICATION, SingleLeader};
-use crate::mutant::{self, Mutation, settings_with_bug};
+use crate::mutant::{self, Mutation};
+use crate::settings::settings_with_bug;
 use pessimist_node::{Ctx, Effect, Node, NodeId, retract, rule};
 use serde::{Deserialize, Serialize};
 
