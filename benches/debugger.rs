@@ -68,8 +68,8 @@ fn million_events() {
     World::<Raft>::new(plan.clone(), config.clone()).run(&mut ());
     let bare = started.elapsed();
     let show = || {
-        let run = Run::<Raft>::new(plan.clone(), config.clone(), Lines::None, &mut (), &mut |_, _| true);
-        let session = Box::new(run.expect("nothing is written").expect("nobody interrupts"));
+        let run = Run::<Raft>::new(plan.clone(), &config, Lines::None);
+        let session = Box::new(run.expect("Raft does not fail"));
         Show::from_session(session, "raft/long")
     };
     let shown = show();

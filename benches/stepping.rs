@@ -25,9 +25,7 @@ fn main() {
     World::<Raft>::new(plan.clone(), config.clone()).run(&mut ());
     let bare = started.elapsed();
     let started = Instant::now();
-    let mut run = Run::<Raft>::new(plan, config, Lines::None, &mut (), &mut |_, _| true)
-        .expect("nothing is written")
-        .expect("nobody interrupts");
+    let mut run = Run::<Raft>::new(plan, &config, Lines::None).expect("Raft does not fail");
     let opened = started.elapsed();
     let events = run.trace().len() as u32;
     println!("events                        {events}");

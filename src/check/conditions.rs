@@ -32,15 +32,17 @@ pub(super) struct Conditions {
     observed: Vec<Observed>,
 }
 
-/// Gives a judge the results for the conditions that read states. The judge itself sees only facts.
-pub fn set_observed(judge: &mut Judge, observed: Vec<Observed>) {
-    if let Some(conditions) = &mut judge.conditions {
-        conditions.observed = observed;
+impl Judge {
+    /// Gives a judge the results for the conditions that read states. The judge itself sees only facts.
+    pub fn set_observed(&mut self, observed: Vec<Observed>) {
+        if let Some(conditions) = &mut self.conditions {
+            conditions.observed = observed;
+        }
     }
-}
 
-pub fn observed(judge: &Judge) -> &[Observed] {
-    judge.conditions.as_ref().map_or(&[], |conditions| &conditions.observed)
+    pub fn observed(&self) -> &[Observed] {
+        self.conditions.as_ref().map_or(&[], |conditions| &conditions.observed)
+    }
 }
 
 /// Returns the text of the condition that a claim is about.
@@ -51,37 +53,39 @@ pub fn condition_of(claim: &Claim) -> Option<&str> {
     }
 }
 
-/// Returns whether a claim names a function that has raised an error in the run.
-pub fn has_failed_function(judge: &Judge, claim: &Claim) -> bool {
-    let observed = condition_of(claim).and_then(|text| judge.observed_with_states(text));
-    observed.is_some_and(|observed| observed.condition.is_function() && observed.steps.is_err())
-}
+impl Judge {
+    /// Returns whether a claim names a function that has raised an error in the run.
+    pub fn has_failed_function(&self, claim: &Claim) -> bool {
+        let observed = condition_of(claim).and_then(|text| self.observed_with_states(text));
+        observed.is_some_and(|observed| observed.condition.is_function() && observed.steps.is_err())
+    }
 
-/// Returns the needs of a claim's condition that have come up in the run, from the moment on at which the claim counts.
-pub fn needs(judge: &Judge, claim: &Claim, end: SimTime) -> Vec<Need> {
-    let (text, after) = match claim {
-        Claim::Always(Invariant { that, after }) | Claim::Eventually { that: State::Meets(that), after, .. } => {
-            (that, after)
-        }
-        _ => return Vec::new(),
-    };
-    let from = match after {
-        None => Some(Moment::START),
-        Some(Since::RunEnd) => Some(judge.history.now()),
-        Some(since) => judge.history.moments(since).first().copied(),
-    };
-    from.zip(judge.observe(text, end)).map_or(Vec::new(), |(from, observed)| observed.needs(from.event))
-}
+    /// Returns the needs of a claim's condition that have come up in the run, from the moment on at which the claim counts.
+    pub fn needs(&self, claim: &Claim, end: SimTime) -> Vec<Need> {
+        let (text, after) = match claim {
+            Claim::Always(Invariant { that, after }) | Claim::Eventually { that: State::Meets(that), after, .. } => {
+                (that, after)
+            }
+            _ => return Vec::new(),
+        };
+        let from = match after {
+            None => Some(Moment::START),
+            Some(Since::RunEnd) => Some(self.history.now()),
+            Some(since) => self.history.moments(since).first().copied(),
+        };
+        from.zip(self.observe(text, end)).map_or(Vec::new(), |(from, observed)| observed.needs(from.event))
+    }
 
-/// Returns the reasons why the condition of a claim may have said nothing in this run, although the claim is judged.
-pub fn doubts(judge: &Judge, claim: &Claim, end: SimTime) -> Vec<String> {
-    let unmet = needs(judge, claim, end).into_iter().filter(|need| !need.is_met);
-    unmet.filter(|need| need.demand == Demand::Remark).map(|need| need.lack).collect()
-}
+    /// Returns the reasons why the condition of a claim may have said nothing in this run, although the claim is judged.
+    pub fn doubts(&self, claim: &Claim, end: SimTime) -> Vec<String> {
+        let unmet = self.needs(claim, end).into_iter().filter(|need| !need.is_met);
+        unmet.filter(|need| need.demand == Demand::Remark).map(|need| need.lack).collect()
+    }
 
-/// Returns the values that conditions can take from a judge at a time.
-pub fn measures_at(judge: &Judge, time: SimTime) -> impl Source {
-    Counts { history: &judge.history, time }
+    /// Returns the values that conditions can take from a judge at a time.
+    pub fn measures_at(&self, time: SimTime) -> impl Source {
+        Counts { history: &self.history, time }
+    }
 }
 
 /// The values of measures at one moment.
@@ -152,7 +156,7 @@ impl Judge {
     }
 
     fn observed_with_states(&self, text: &str) -> Option<&Observed> {
-        observed(self).iter().find(|observed| observed.condition.text().trim() == text.trim())
+        self.observed().iter().find(|observed| observed.condition.text().trim() == text.trim())
     }
 
     /// Returns the course of a condition in the run; `None` if nobody has followed it.
@@ -163,7 +167,7 @@ impl Judge {
         let follower = &self.conditions.as_ref()?.follower;
         let index = follower.conditions().position(|known| known.text().trim() == text.trim())?;
         let now = self.history.now();
-        Some(follower.observed(index, now.event, &measures_at(self, end.max(now.time))))
+        Some(follower.observed(index, now.event, &self.measures_at(end.max(now.time))))
     }
 
     fn condition_called(&self, text: &str) -> Option<&Condition> {
@@ -201,7 +205,7 @@ impl Judge {
     /// Returns the finding for a claim, unless its condition has lacked the evidence for it. All claims about conditions pass here.
     pub(crate) fn unless_without_evidence(&self, claim: &Claim, finding: Finding, end: SimTime) -> Finding {
         let Some(text) = condition_of(claim).filter(|_| finding.is_about_values()) else { return finding };
-        let Some(Need { lack, demand, .. }) = needs(self, claim, end).into_iter().find(|need| !need.is_met) else {
+        let Some(Need { lack, demand, .. }) = self.needs(claim, end).into_iter().find(|need| !need.is_met) else {
             return finding;
         };
 

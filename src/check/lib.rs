@@ -41,32 +41,24 @@ pub use choices::CHOICES;
 pub use claim::{Answer, Claim, Invariant, Measure, Property, Question, Since, State};
 pub use client_history::counter::Counter;
 pub use client_history::pages::headline::of_count as headline_above_picture;
-pub use conditions::{
-    condition, condition_of, doubts, has_failed_function, measures_at, needs, observed, set_observed,
-};
+pub use conditions::{condition, condition_of};
 pub use coverage::{Coverage, Feature};
 pub use history::{Ending, FaultHistory, History, Leadership, Moment, OperationHistory};
+pub use judge::Judge;
 pub use judge::damaged_lines::{DamagedLine, LineKind};
-pub use judge::early_end::{Later, Livelock, TooShort, overdue_calls, timeout_of};
-pub use judge::guaranteed::{
-    Guaranteed, guaranteed, guarantees_of_the_end, is_required_by_default, properties_of, set_guaranteed,
-};
-pub use judge::majorities::{UnelectedLeader, unelected_leader};
-pub use judge::outcomes::{outcomes, was_asked};
+pub use judge::details::{FaultOrigin, HeldUp, RunDetails, Skip};
+pub use judge::early_end::{Hindsight, Later, Livelock, TooShort, timeout_of};
+pub use judge::guaranteed::{Guaranteed, properties_of};
+pub use judge::majorities::UnelectedLeader;
 pub use judge::service::{Gap, Missing, judge_of_service};
-pub use judge::skipped::{
-    FaultOrigin, RunDetails, Skip, fault_origins, run_details, run_details_mut, set_fault_origins,
-    set_skipped_faults, skipped_faults,
-};
 pub use judge::workloads::final_reads::RECOVERY;
-pub use judge::{Judge, mark_quiet, notes_among, set_maelstrom_rules};
 pub use macros::shapes;
-pub use measures::table::{COUNTED, measure_of};
+pub use measures::table::COUNTED;
 pub use measures::{Measures, Meter, Traffic};
 pub use property::{Definition, Timing, deciders, definition_of};
 pub use transactions::assumption::Assumption;
 pub use verdict::{
-    Applicable, Miss, Ruling, TRUE_FROM_START, Verdict, applicable_properties, can_be_lost, deciding_event,
-    is_momentary, is_true_from_start, lack, losses_of_goal, miss, result_of_question, tells_of_code_failure, unseen,
+    Applicable, Miss, Ruling, TRUE_FROM_START, Verdict, can_be_lost, result_of_question, tells_of_code_failure,
+    unseen,
 };
 pub use violation::Violation;

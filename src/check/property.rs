@@ -377,9 +377,9 @@ table! {
     MoneyConserved = "the money in a snapshot adds up to the money that was deposited (Chandy and Lamport, 1985)" => Definition {
         needs: &[Recorded],
         lacks: "no node recorded its part of a snapshot",
-        check: AtEnd(|judge, _| judge.snapshots.missing_money(judge.is_quiet)),
+        check: AtEnd(|judge, _| judge.snapshots.missing_money(judge.details.is_quiet)),
         observations: Computed(|judge, _| judge.snapshots.nodes() as u64),
-        kept: |judge| judge.snapshots.describe_money(judge.is_quiet),
+        kept: |judge| judge.snapshots.describe_money(judge.details.is_quiet),
         decided_by: &[Decider::Crossing],
         needs_the_end: true,
         // An unfinished snapshot lacks money too.

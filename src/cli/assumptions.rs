@@ -24,11 +24,15 @@ impl Assumptions {
     /// Returns `None` if the protocol has a planted bug, or declares no boxes.
     pub fn from_scenario(invocation: &Invocation, scenario: &Scenario, runner: &dyn Runner) -> Option<Assumptions> {
         let protocol = scenario.protocol.name.clone();
-        if runner.contracts().is_empty() || invocation.registry.correct_protocol(&protocol).is_some() {
+        if runner.protocol().contracts.is_empty() || invocation.registry.correct_protocol(&protocol).is_some() {
             return None;
         }
 
-        Some(Assumptions { protocol, contracts: runner.contracts().to_vec(), sources: invocation.sources.copied() })
+        Some(Assumptions {
+            protocol,
+            contracts: runner.protocol().contracts.clone(),
+            sources: invocation.sources.copied(),
+        })
     }
 
     /// Returns the lines of the note; none if no property is broken.

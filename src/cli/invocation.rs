@@ -22,7 +22,7 @@ pub struct Invocation<'a> {
     pub registry: Registry,
     /// The sources of Pessimist, if the program carries them.
     pub sources: Option<&'a Sources>,
-    #[cfg_attr(not(feature = "tui"), expect(dead_code, reason = "only the debugger asks for it"))]
+    #[cfg_attr(not(feature = "tui"), allow(dead_code, reason = "only the debugger asks for it"))]
     pub color: Color,
     pub program: ProgramOption,
     pub bin: Option<Arc<OpenBin>>,

@@ -22,7 +22,7 @@ macro_rules! unless_left_out {
     ($part:ident, $code:expr) => {
         cfg_select! {
             feature = "all-commands" => $code,
-            _ => Err($crate::left_out::refusal($crate::left_out::$part)),
+            _ => Err(crate::left_out::refusal(crate::left_out::$part)),
         }
     };
 }
@@ -32,16 +32,16 @@ pub(crate) use unless_left_out;
 #[cfg(not(feature = "all-commands"))]
 pub mod bin {
     use super::*;
-    use pessimist_scenario::{Scenario, is_maelstrom};
+    use pessimist_scenario::Scenario;
 
     pub enum OpenBin {}
 
     pub fn hindrance(_: Option<&OpenBin>, scenario: &Scenario) -> Option<&'static str> {
-        is_maelstrom(scenario).then_some("this crate leaves out nodes for Maelstrom")
+        scenario.is_maelstrom().then_some("this crate leaves out nodes for Maelstrom")
     }
 
     pub fn checked(_: Option<&OpenBin>, scenario: Scenario) -> Result<Scenario, CliError> {
-        if is_maelstrom(&scenario) { Err(refusal(MAELSTROM)) } else { Ok(scenario) }
+        if scenario.is_maelstrom() { Err(refusal(MAELSTROM)) } else { Ok(scenario) }
     }
 }
 

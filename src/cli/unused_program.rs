@@ -5,7 +5,7 @@ use crate::invocation::Invocation;
 use crate::program::VARIABLE;
 use crate::shell::quoted;
 use pessimist_program::{Language, UNNAMED};
-use pessimist_scenario::{Origin, Scenario, is_maelstrom, library, origin_of};
+use pessimist_scenario::{Origin, Scenario, library};
 use std::path::{Path, PathBuf};
 
 /// Number of folders around a scenario in which its program may be. Our choice: enough for `scenarios/more/one.ron`.
@@ -22,7 +22,7 @@ impl Invocation<'_> {
     /// Fails if a scenario has an unknown protocol, and lies in the folder of a program that the user has not named.
     pub fn check_program_is_named(&self, scenario: &Scenario) -> Result<(), CliError> {
         let protocol = &scenario.protocol.name;
-        if self.program.named.is_some() || is_maelstrom(scenario) || self.origin(scenario).is_some() {
+        if self.program.named.is_some() || scenario.is_maelstrom() || self.origin(scenario).is_some() {
             return Ok(());
         }
 
@@ -32,20 +32,21 @@ impl Invocation<'_> {
 
     /// Fails if the user has named a program, and none of a command's scenarios runs it.
     pub fn check_program_is_used(&self, scenarios: &[&Scenario]) -> Result<(), CliError> {
-        if self.bin.is_some() && !scenarios.iter().any(|scenario| is_maelstrom(scenario)) {
+        if self.bin.is_some() && !scenarios.iter().any(|scenario| scenario.is_maelstrom()) {
             return Err(CliError::usage(
                 "--bin is not used, because this is no test of a Maelstrom node\nFor a protocol of your own, use --program",
             ));
         }
 
         // For an unknown protocol, a later error says what to do.
-        let may_run_it = |it: &&Scenario| !is_maelstrom(it) && self.origin(it).is_none_or(|it| it == Origin::Program);
+        let may_run_it =
+            |it: &&Scenario| !it.is_maelstrom() && self.origin(it).is_none_or(|it| it == Origin::Program);
         let Some(program) = self.program.named.as_ref().filter(|_| !scenarios.iter().any(may_run_it)) else {
             return Ok(());
         };
 
         // The variable is set once for all commands, and its user still wants to see the lessons.
-        let is_from_user = |it: &&&Scenario| library::find(&it.name).is_none() && !is_maelstrom(it);
+        let is_from_user = |it: &&&Scenario| library::find(&it.name).is_none() && !it.is_maelstrom();
         let (source, unused, remedy) = match self.program.option {
             Some(_) => ("--program", scenarios.first(), "leave out --program".to_owned()),
             None => (VARIABLE, scenarios.iter().find(is_from_user), format!("unset {VARIABLE}")),
@@ -81,11 +82,11 @@ impl Invocation<'_> {
     }
 
     fn origin(&self, scenario: &Scenario) -> Option<Origin> {
-        origin_of(&self.registry, &scenario.protocol.name)
+        self.registry.origin_of(&scenario.protocol.name)
     }
 
     fn protocols_of_program(&self) -> Vec<&'static str> {
-        let is_of_program = |name: &&str| origin_of(&self.registry, name) == Some(Origin::Program);
+        let is_of_program = |name: &&str| self.registry.origin_of(name) == Some(Origin::Program);
         let mut names: Vec<&str> = self.registry.names().filter(is_of_program).collect();
 
         // Each program also answers to a general name, which its author has not chosen.

@@ -1,7 +1,7 @@
 //! The features that many runs have reached together, and the number of runs since the last new one. Also the handlers that
 //! none of them has called.
 
-use pessimist_check::{Feature, Judge, run_details};
+use pessimist_check::{Feature, Judge};
 use pessimist_node::SortedMap;
 use std::sync::Mutex;
 
@@ -65,7 +65,7 @@ pub(crate) struct IdleHandlers(Mutex<Option<Vec<String>>>);
 impl IdleHandlers {
     /// Removes the handlers that a run has called. Ignores a run that has not noted them.
     pub fn add(&self, judge: &Judge) {
-        let Some(idle) = &run_details(judge).idle_handlers else { return };
+        let Some(idle) = &judge.details().idle_handlers else { return };
         let mut so_far = self.0.lock().expect("no judge panics");
         so_far.get_or_insert_with(|| idle.clone()).retain(|name| idle.contains(name));
     }

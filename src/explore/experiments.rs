@@ -4,7 +4,7 @@ use crate::counterfactual::{Counterfactual, MessageWord};
 use pessimist_kernel::{Action, NodeSelector, Pattern, Rule, StopReason, Trigger, causes, has_drawn_key};
 use pessimist_node::{EventId, Fact, FactKind, SimSpan, SortedSet, fault_message};
 use pessimist_scenario::syntax::Node;
-use pessimist_scenario::{Change, Scenario, Session, fault_entries, has_later_requests, workload_rules};
+use pessimist_scenario::{Change, Scenario, Session, has_later_requests};
 use pessimist_trace::{EventKind, FaultRecord, OperationRecord, Trace};
 
 /// Maximum time that waiting for timers adds to a run, as a multiple of the usual step. Our choice.
@@ -78,7 +78,7 @@ pub struct ScriptedFault {
 
 /// Returns the faults of a scenario in the order of its file, without marks.
 pub fn scripted_faults(scenario: &Scenario, trace: &Trace) -> Vec<ScriptedFault> {
-    let entries = fault_entries(scenario).iter().zip(&scenario.plan.rules);
+    let entries = scenario.fault_entries().iter().zip(&scenario.plan.rules);
     let faults =
         entries.filter(|(_, rule)| !matches!(rule.action, Action::Mark)).map(|(entry, rule)| ScriptedFault {
             label: rule.name().map(str::to_owned),
@@ -96,7 +96,7 @@ pub fn stop_requests(scenario: &Scenario, trace: &Trace, after: EventId) -> Opti
 
     let mut made = Vec::new();
     let mut has_more = false;
-    for rule in workload_rules(scenario) {
+    for rule in scenario.workload_rules() {
         let count = so_far.clone().filter(|record| may_request(rule, trace, record)).count() as u32;
         has_more |= has_later_requests(rule, now, count);
         made.push(count);

@@ -11,7 +11,7 @@ use pessimist_kernel::{
     Plan, Rule, Trigger,
 };
 use pessimist_node::{DiskMode, NodeId, OperationId, Retry, SimSpan, SortedMap, SortedSet, first_contact, quoted};
-use pessimist_scenario::{Expectation, Exploration, Registry, Scenario, servers_of_clients};
+use pessimist_scenario::{Expectation, Exploration, Registry, Scenario};
 use pessimist_trace::count_of;
 
 /// The use that a search makes of a fault or an expectation.
@@ -371,7 +371,7 @@ fn mixed_order(scenario: &Scenario) -> Option<String> {
 
 /// Says that a built-in client asks only some servers, if it has too few retries to reach all of them.
 fn unasked_server(registry: &Registry, scenario: &Scenario) -> Option<String> {
-    let servers = servers_of_clients(registry, scenario)?;
+    let servers = registry.servers_of_clients(scenario)?;
     let cluster = &scenario.plan.cluster;
     let has_retries =
         scenario.exploration.bounds.timeouts.is_none_or(|count| usize::from(count) + 1 >= servers.len());

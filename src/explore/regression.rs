@@ -21,7 +21,7 @@ use crate::hunt::with_calm_end;
 use crate::{Purpose, RunFailure};
 use handlers::handlers_to_store;
 use model::model_to_store;
-use pessimist_check::{Claim, has_failed_function};
+use pessimist_check::Claim;
 use pessimist_kernel::search::Network;
 use pessimist_node::quoted;
 use pessimist_scenario::syntax::{Kind, Node, parse};
@@ -88,7 +88,7 @@ pub fn regression_test(
 fn fails(registry: &Registry, text: &str) -> bool {
     let Ok(scenario) = Scenario::parse("the test", text, None) else { return false };
     match registry.prepare(&scenario).map(|runner| runner.judge(scenario.plan.seed)) {
-        Ok(Ok(run)) if scenario.expect.iter().any(|it| has_failed_function(&run.judge, &it.claim)) => false,
+        Ok(Ok(run)) if scenario.expect.iter().any(|it| run.judge.has_failed_function(&it.claim)) => false,
         Ok(Ok(run)) => {
             matches!(Purpose::Run.failure(&scenario, &run), Some(RunFailure::Broken(_) | RunFailure::Missed(_)))
         }

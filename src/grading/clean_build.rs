@@ -58,7 +58,7 @@ impl Examinee for Built<'_> {
     }
 
     fn without(&self, main: &MainFile, lines: &RangeInclusive<usize>) -> Option<Box<dyn Examinee + '_>> {
-        write_with_folders(&self.folder.join(main.path), &main.replacing(lines, "")).ok()?;
+        write_with_folders(&self.folder.join(main.path), main.replacing(lines, "")).ok()?;
         let program = self.grader.compile(&self.folder, &self.crate_name).ok()?;
         Some(Box::new(Built { crate_name: self.crate_name.clone(), folder: self.folder.clone(), program, ..*self }))
     }

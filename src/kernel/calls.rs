@@ -11,20 +11,22 @@ pub struct HandlerCall<N: Node> {
     pub effects: Vec<Effect<N>>,
 }
 
-/// Returns the calls since the last use of this function, and goes on noting them. The run stays the same.
-pub fn take_calls<N: Node>(world: &mut World<N>) -> Vec<HandlerCall<N>> {
-    world.calls.replace(Vec::new()).unwrap_or_default()
-}
+impl<N: Node> World<N> {
+    /// Returns the calls since the last use of this function, and goes on noting them. The run stays the same.
+    pub fn take_calls(&mut self) -> Vec<HandlerCall<N>> {
+        self.calls.replace(Vec::new()).unwrap_or_default()
+    }
 
-/// Returns the unfinished effects of a node's calls: the writes that are not durable yet, and then all that waits for a sync.
-pub fn pending_effects<N: Node>(world: &World<N>, node: NodeId) -> Vec<Effect<N>> {
-    let storage = &world.processes[node.index()].disk.storage;
-    let cached = storage.cache.iter().cloned().map(Effect::Write);
-    let held = storage.syncs.iter().flat_map(|sync| &sync.held).map(|(effect, _)| effect.clone());
-    cached.chain(held).collect()
-}
+    /// Returns the unfinished effects of a node's calls: the writes that are not durable yet, and then all that waits for a sync.
+    pub fn pending_effects(&self, node: NodeId) -> Vec<Effect<N>> {
+        let storage = &self.processes[node.index()].disk.storage;
+        let cached = storage.cache.iter().cloned().map(Effect::Write);
+        let held = storage.syncs.iter().flat_map(|sync| &sync.held).map(|(effect, _)| effect.clone());
+        cached.chain(held).collect()
+    }
 
-/// Returns the number of calls that have read a clock so far.
-pub fn clock_reads<N: Node>(world: &World<N>) -> u32 {
-    world.clock_reads
+    /// Returns the number of calls that have read a clock so far.
+    pub fn clock_reads(&self) -> u32 {
+        self.clock_reads
+    }
 }

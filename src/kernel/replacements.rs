@@ -6,7 +6,9 @@ use pessimist_node::{Node, Op, OperationId};
 /// An operation, and the one that takes its place; `None` leaves it out.
 pub type Replacement = (OperationId, Option<Op>);
 
-/// Makes a world replace these operations when their clients get them.
-pub fn replace_operations<N: Node>(world: &mut World<N>, replacements: Vec<Replacement>) {
-    world.replacements = replacements;
+impl<N: Node> World<N> {
+    /// Makes a world replace these operations when their clients get them.
+    pub fn replace_operations(&mut self, replacements: Vec<Replacement>) {
+        self.replacements = replacements;
+    }
 }

@@ -10,7 +10,7 @@ use crate::message::Message;
 use crate::node::{MaelstromNode, Timer};
 use crate::server::SETUP_TIME;
 use crate::settings::{Config, SERVER_GROUP, Settings};
-use pessimist_kernel::{Plan, StopReason, World, next_time, set_timer_at};
+use pessimist_kernel::{Plan, StopReason, World};
 use pessimist_node::{Event, EventId, Fact, Fault, NodeId, SimSpan, SimTime, Sink, SortedMap, SortedSet, What};
 use pessimist_program::{Read, Signal, locked, signal_with_children, start_thread};
 use pessimist_scenario::{Failure, caught};
@@ -229,7 +229,7 @@ impl Pacer<'_> {
         let mut silent: SortedSet<NodeId> = self.world.cluster().group(SERVER_GROUP).iter().copied().collect();
         let mut last = Instant::now();
         loop {
-            while next_time(&self.world) == Some(SimTime::ZERO) && self.step()?.is_none() {}
+            while self.world.next_time() == Some(SimTime::ZERO) && self.step()?.is_none() {}
             if silent.is_empty() || last.elapsed() >= Duration::from_nanos(SETUP_TIME.0) {
                 return Ok(silent.is_empty());
             }
@@ -246,13 +246,13 @@ impl Pacer<'_> {
     /// Returns the time of the next event, or the time just after the end of the run.
     fn next(&self) -> SimTime {
         let after_end = self.world.plan().until + SimSpan(1);
-        next_time(&self.world).map_or(after_end, |next| next.min(after_end))
+        self.world.next_time().map_or(after_end, |next| next.min(after_end))
     }
 
     fn print(&mut self, time: SimTime, printed: Printed) {
         let server = printed.server;
         if self.follower.processes.keep(printed) {
-            set_timer_at(&mut self.world, server, Timer::Print, time, self.follower.inputs[&server]);
+            self.world.set_timer_at(server, Timer::Print, time, self.follower.inputs[&server]);
         }
     }
 

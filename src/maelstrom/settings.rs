@@ -8,7 +8,7 @@ use crate::services::SERVICES;
 use crate::workload::{Topology, Workload};
 use pessimist_kernel::CLIENTS;
 use pessimist_node::{Cluster, ErasedConfig, Kinds};
-use pessimist_scenario::{ANY_KIND, Declared, Registry, Scenario, decode_body, with_declared};
+use pessimist_scenario::{ANY_KIND, Declared, Registry, Scenario, decode_body};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::sync::Arc;
 
@@ -117,7 +117,7 @@ pub fn with_bin(registry: Registry, bin: &Bin) -> Registry {
             Ok(ErasedConfig::new::<MaelstromNode>(config))
         }),
     };
-    with_declared::<MaelstromNode>(registry, PROTOCOL, Arc::new(declared), check)
+    registry.with_declared::<MaelstromNode>(PROTOCOL, Arc::new(declared), check)
 }
 
 fn check(Config { settings, .. }: &Config, cluster: &Cluster) -> Result<(), String> {

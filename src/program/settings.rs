@@ -9,7 +9,7 @@ use pessimist_kernel::CLIENTS;
 use pessimist_node::{Cluster, ErasedConfig, LocalSpan, SortedMap, quoted};
 use pessimist_scenario::diagnostic::Checked;
 use pessimist_scenario::syntax::{Body, Kind as Syntax, Node};
-use pessimist_scenario::{Declared, Mistake, Registry, Setting, resumable, with_declared};
+use pessimist_scenario::{Declared, Mistake, Registry, Setting, resumable};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::sync::Arc;
 use std::sync::atomic::AtomicUsize;
@@ -63,7 +63,7 @@ pub fn with_program(mut registry: Registry, program: &Program) -> Registry {
             turns: Some(resumable::<ProgramNode>),
         });
         for name in (protocols.len() == 1).then_some(UNNAMED).into_iter().chain([protocol.name]) {
-            registry = with_declared::<ProgramNode>(registry, name, declared.clone(), check);
+            registry = registry.with_declared::<ProgramNode>(name, declared.clone(), check);
         }
     }
     registry

@@ -4,7 +4,7 @@ use crate::storm::Storm;
 use pessimist_check::measures::short;
 use pessimist_kernel::{Action, NodeSelector, Plan, Rule, RuleId, StopReason, Trigger};
 use pessimist_node::{NodeId, SimSpan, SimTime, SortedMap, SortedSet};
-use pessimist_scenario::{RecordedRun, Runner, Scenario, is_maelstrom, workload_entry};
+use pessimist_scenario::{RecordedRun, Runner, Scenario};
 use pessimist_trace::{EventKind, OperationRecord, Trace, cut, grouped, long_span};
 use std::mem::discriminant;
 
@@ -30,7 +30,7 @@ pub fn unfinished_run(scenario: &Scenario, runner: Option<&dyn Runner>, opened: 
         ));
     }
     let spending = Spending::from_trace(opened.session.trace(), &scenario.plan);
-    if is_maelstrom(scenario)
+    if scenario.is_maelstrom()
         && spending.most.0 == Source::Timer("Wake")
         && spending.gap.is_some_and(|gap| gap < BUSY_GAP)
     {
@@ -38,7 +38,7 @@ pub fn unfinished_run(scenario: &Scenario, runner: Option<&dyn Runner>, opened: 
             "{why}\na node is busy all the time: look for a loop that retries or polls without waiting"
         ));
     }
-    let settings = runner.map_or_else(Vec::new, |runner| runner.durations());
+    let settings = runner.map_or_else(Vec::new, |runner| runner.protocol().durations.clone());
     let source = spending.describe_source(scenario, &settings);
     let advice = match over {
         StopReason::Events => spending.advice(&scenario.plan, end, &settings),
@@ -126,7 +126,7 @@ impl Spending {
         match source {
             Source::Other => None,
             Source::Workload(rule) => {
-                let entry = workload_entry(scenario, rule)?.canonical();
+                let entry = scenario.workload_entry(rule)?.canonical();
                 Some(format!("{share} this workload entry:  {}", cut(&entry, 200, "..")))
             }
             Source::Timer(name) => {

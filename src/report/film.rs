@@ -38,7 +38,7 @@ use pessimist_check::{self as check, Ruling, Verdict};
 use pessimist_explain::{History, Posed, RunIndex, Scene, Standing, Story};
 use pessimist_explore::leader_note;
 use pessimist_node::{EventId, SimTime, SortedMap};
-use pessimist_scenario::{CheckedRun, RecordedRun, Scenario, is_changed, is_logged, skip_notes};
+use pessimist_scenario::{CheckedRun, RecordedRun, Scenario, skip_notes};
 use pessimist_trace::Trace;
 use rules::FilmRule;
 use serde::Serialize;
@@ -184,12 +184,12 @@ impl Film {
             unjudged_without_plot(scenario, rulings).into_iter().map(|text| ("unjudged", text)).chain(verdicts);
 
         let mut notes = remarks(scenario, rulings);
-        if !is_changed(scenario) && !is_logged(scenario) && opened.session.panic().is_none() {
+        if !scenario.is_changed() && !scenario.is_logged() && opened.session.panic().is_none() {
             notes.extend(caveats(scenario, &opened.judge));
             notes.extend(skip_notes(scenario, &opened.judge, |_| true));
             notes.extend(leader_note(scenario, &opened.judge));
         } else {
-            notes.extend_from_slice(&check::run_details(&opened.judge).later_notes);
+            notes.extend_from_slice(&opened.judge.hindsight().later_notes);
         }
         notes.extend(opened.session.panic().map(|panic| format!("The run ends with an error. {}", panic.failure)));
         let verdicts = verdicts.chain(notes.into_iter().map(|text| ("note", text)));
@@ -201,7 +201,7 @@ impl Film {
             intro: setting::own_introduction(scenario),
             look: scenario.look.clone(),
             seed: scenario.plan.seed,
-            command: scenario.source.clone().filter(|_| pessimist_scenario::is_logged(scenario)),
+            command: scenario.source.clone().filter(|_| scenario.is_logged()),
             digest: opened.session.digest().map(str::to_owned),
             events: trace.len(),
             setting: setting::in_words(scenario),

@@ -94,19 +94,21 @@ impl fmt::Display for Change {
 /// The start of the first line of a saved branch, before the name of its run.
 pub const BRANCH_HEADING: &str = "// A branch of ";
 
-/// Returns whether a user has changed the faults or operations for which the scenario's expectations were written.
-pub fn is_changed(scenario: &Scenario) -> bool {
-    scenario.is_changed || expects_events(&scenario.plan) || scenario.text.starts_with(BRANCH_HEADING)
-}
+impl Scenario {
+    /// Returns whether a user has changed the faults or operations for which the scenario's expectations were written.
+    pub fn is_changed(&self) -> bool {
+        self.is_changed || expects_events(&self.plan) || self.text.starts_with(BRANCH_HEADING)
+    }
 
-/// Returns the entries of the field `faults`. Each has the position of its rule in the plan.
-pub fn fault_entries(scenario: &Scenario) -> &[Node] {
-    scenario.tree.list("faults")
-}
+    /// Returns the entries of the field `faults`. Each has the position of its rule in the plan.
+    pub fn fault_entries(&self) -> &[Node] {
+        self.tree.list("faults")
+    }
 
-/// Returns the rule of each entry of the field `workload`.
-pub fn workload_rules(scenario: &Scenario) -> impl Iterator<Item = &Rule> {
-    scenario.plan.rules.iter().skip(fault_entries(scenario).len()).take(scenario.tree.list("workload").len())
+    /// Returns the rule of each entry of the field `workload`.
+    pub fn workload_rules(&self) -> impl Iterator<Item = &Rule> {
+        self.plan.rules.iter().skip(self.fault_entries().len()).take(self.tree.list("workload").len())
+    }
 }
 
 /// Returns whether a rule of the workload can make a request after `now`, if it has `made` so many. The user's own requests do not count.
@@ -131,7 +133,7 @@ impl Scenario {
     pub fn with_entries(&self, list: &str, entries: &[String]) -> Result<Scenario, Diagnostic> {
         let mut tree = self.tree.clone();
         let mut until = self.plan.until;
-        let mut has_changed = is_changed(self);
+        let mut has_changed = self.is_changed();
         for text in entries {
             let Ok(change) = text.parse();
             has_changed |= !matches!(change, Change::Until(_));
@@ -145,7 +147,7 @@ impl Scenario {
                 Change::Without(entry) => switch_off(&mut tree, &entry),
                 Change::SendTo(operation, server) => choose_server(&mut tree, operation, server),
                 Change::StopRequests { at, made } => {
-                    let entries = entries_mut(&mut tree, "workload").iter_mut().zip(workload_rules(self));
+                    let entries = entries_mut(&mut tree, "workload").iter_mut().zip(self.workload_rules());
                     for ((entry, rule), made) in entries.zip(made) {
                         stop_requests(entry, rule, at, made);
                     }
@@ -180,24 +182,24 @@ impl Scenario {
         let subject = if self.is_changed { &self.title } else { &self.protocol.name };
         (count > 0).then(|| format!("{subject}, with {} switched off", count_of(count, "fault")))
     }
-}
 
-/// Returns the scenario with `Holds(..)` in place of each `Violated(..)`; `None` if it expects no violation.
-pub fn expecting_no_violation(scenario: &Scenario) -> Option<Scenario> {
-    let mut tree = scenario.tree.clone();
-    let mut has_changed = false;
-    for expectation in entries_mut(&mut tree, "expect") {
-        if let Kind::Word(word, property) = &without_plot(expectation).kind
-            && word == "Violated"
-        {
-            expectation.kind = Kind::Word("Holds".to_owned(), property.clone());
-            has_changed = true;
+    /// Returns the scenario with `Holds(..)` in place of each `Violated(..)`; `None` if it expects no violation.
+    pub fn expecting_no_violation(&self) -> Option<Scenario> {
+        let mut tree = self.tree.clone();
+        let mut has_changed = false;
+        for expectation in entries_mut(&mut tree, "expect") {
+            if let Kind::Word(word, property) = &without_plot(expectation).kind
+                && word == "Violated"
+            {
+                expectation.kind = Kind::Word("Holds".to_owned(), property.clone());
+                has_changed = true;
+            }
         }
-    }
 
-    let mut changed = has_changed.then(|| Scenario::parse(&scenario.name, &tree.pretty(), None))?.ok()?;
-    changed.variant = scenario.variant.clone();
-    Some(changed)
+        let mut changed = has_changed.then(|| Scenario::parse(&self.name, &tree.pretty(), None))?.ok()?;
+        changed.variant = self.variant.clone();
+        Some(changed)
+    }
 }
 
 fn choose_server(tree: &mut Node, operation: OperationId, server: String) {

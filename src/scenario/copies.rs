@@ -2,7 +2,7 @@
 //!
 //! A text counts as the lesson's if the lesson has it word for word. Texts that the user has written or reworded stay.
 
-use crate::changes::{is_changed, keep_fault_words};
+use crate::changes::keep_fault_words;
 use crate::language::{lists, variant};
 use crate::syntax::{self, Field, Kind, Node};
 use crate::tree::{remove, set_kind, text, value, value_mut};
@@ -16,31 +16,33 @@ pub(crate) struct Lesson {
     pub trees: Vec<Node>,
 }
 
-/// Returns a scenario without the texts that it has taken from a built-in lesson, unless it has the same run as that lesson.
-pub fn without_outdated_texts(scenario: Scenario) -> Scenario {
-    // Pessimist has written these files, and has already left out the texts that do not fit.
-    if is_changed(&scenario) || scenario.plan.schedule.is_some() {
-        return scenario;
-    }
+impl Scenario {
+    /// Returns a scenario without the texts that it has taken from a built-in lesson, unless it has the same run as that lesson.
+    pub fn without_outdated_texts(self) -> Scenario {
+        // Pessimist has written these files, and has already left out the texts that do not fit.
+        if self.is_changed() || self.plan.schedule.is_some() {
+            return self;
+        }
 
-    let lessons = lessons_with_texts_of(&scenario.tree);
-    let run = run_fields(&scenario.tree);
-    let is_unchanged = lessons.iter().flat_map(|lesson| &lesson.trees).any(|tree| run_fields(tree) == run);
-    let Some(lesson) = lessons.first().filter(|_| !is_unchanged) else { return scenario };
+        let lessons = lessons_with_texts_of(&self.tree);
+        let run = run_fields(&self.tree);
+        let is_unchanged = lessons.iter().flat_map(|lesson| &lesson.trees).any(|tree| run_fields(tree) == run);
+        let Some(lesson) = lessons.first().filter(|_| !is_unchanged) else { return self };
 
-    let mut tree = scenario.tree.clone();
-    lesson.remove_texts(&mut tree);
-    if value(&tree, "title").is_none() {
-        set_kind(&mut tree, "title", Kind::Text(format!("A changed copy of {}", lesson.name)));
-    }
-    if value(&tree, "intro").is_none() {
-        set_kind(&mut tree, "intro", Kind::Text(introduction(&scenario.protocol.name)));
-    }
+        let mut tree = self.tree.clone();
+        lesson.remove_texts(&mut tree);
+        if value(&tree, "title").is_none() {
+            set_kind(&mut tree, "title", Kind::Text(format!("A changed copy of {}", lesson.name)));
+        }
+        if value(&tree, "intro").is_none() {
+            set_kind(&mut tree, "intro", Kind::Text(introduction(&self.protocol.name)));
+        }
 
-    // The nodes of the tree keep their positions, so later errors still point into the user's file.
-    match crate::one(&scenario.name, &scenario.text, &tree, scenario.variants.clone(), None) {
-        Ok(copy) => Scenario { variant: scenario.variant, ..copy },
-        Err(_) => scenario,
+        // The nodes of the tree keep their positions, so later errors still point into the user's file.
+        match crate::one(&self.name, &self.text, &tree, self.variants.clone(), None) {
+            Ok(copy) => Scenario { variant: self.variant, ..copy },
+            Err(_) => self,
+        }
     }
 }
 

@@ -39,40 +39,25 @@ pub mod library;
 mod tests;
 
 pub use additions::Additions;
-pub use changes::{
-    BRANCH_HEADING, Change, expecting_no_violation, fault_entries, has_later_requests, is_changed,
-    remove_explanations, workload_rules,
-};
-pub use copies::without_outdated_texts;
-pub use exclusions::{
-    can_lose_messages, exclusion_note, exclusions_for, search_exclusion_note, shrunk_exclusion_note,
-};
+pub use changes::{BRANCH_HEADING, Change, has_later_requests, remove_explanations};
 pub use faults::FAULTS_HELP;
-pub use fields::{
-    choices, inherited_assignments, intro, invariant, is_maelstrom, is_regression_test, lesson, named_kinds,
-    only_for_searches, own_measures, searched_conditions, shown, unchecked_note,
-};
 pub use language::decode::decode_body;
 pub use language::file::{FieldKind, names_of};
-pub use language::limits::{Delays, HuntLimits, hunt_limits};
+pub use language::limits::{Delays, HuntLimits};
 pub use language::own_words::HELP as WORDS_HELP;
 pub use language::show::{Layer, RuleChoice, Shown};
 pub use language::values::{fraction_with_unit, in_millionths, refuse_repeated_unit};
 pub use language::{contacts, help, prices, schema, words};
 pub use overrides::{DRIFT, MAIN_GROUP, Override, replaces_all_loss, setting_path, with_overrides};
 pub use pessimist_kernel::can_end;
-pub use plot::{expected_failure, guards, is_only_plot, is_plot, without_plot};
-pub use refusals::workload_entry;
+pub use plot::{expected_failure, without_plot};
 pub use registry::settings::{Setting, readers, settings_of};
-pub use registry::{
-    Declared, Documentation, Origin, Others, Registry, Role, Specialiser, Vocabulary, origin_of, servers_of_clients,
-    with_declared,
-};
+pub use registry::{Declared, Documentation, Origin, Others, Registry, Role, Specialiser, Vocabulary};
 pub use resolve::choices::{Choice, RightIf};
 pub use resolve::claims::Expectation;
 pub use resolve::explore::{Exploration, ExploreText, inherits_order};
-pub use resolve::invariant::{conditions_in, with_another_node};
-pub use resolve::moments::{MOMENTS_IN_FIGURE, ShownMoment, shown_moments};
+pub use resolve::invariant::conditions_in;
+pub use resolve::moments::{MOMENTS_IN_FIGURE, ShownMoment};
 pub use resolve::own_words::unused_words;
 pub use resolve::prices::{Place, Prices, Provider, places};
 pub use resolve::rules::ANY_KIND;
@@ -82,7 +67,7 @@ pub use run::branches::moved_branches;
 pub use run::critical::{Recovery, find_critical_step};
 pub use run::excerpt::{ChangeForm, Excerpt};
 pub use run::handlers::{Handlers, called_handlers};
-pub use run::live::{LiveRun, Sent, resumable};
+pub use run::live::{LiveRun, Sent};
 pub use run::located::Located;
 pub use run::longer::{LongerRuns, events_to_go_on};
 pub use run::model::Model;
@@ -95,12 +80,13 @@ pub use run::own_code::timers::timer_history;
 pub use run::own_code::values::{CodeRow, LinePart, lines_of_step, values_of_step};
 pub use run::own_code::why_not::{Missing, WhyNotAnswer, condition_steps};
 pub use run::own_code::writes::{FieldHistory, field_history};
-pub use run::recorded_session::{
-    Reopened, Rerun, Unopened, is_logged, is_unread, logged_run, logged_scenario, mark_unread, reopen, run_again,
-};
+pub use run::protocol_info::ProtocolInfo;
+pub use run::recorded_session::{Reopened, Rerun, Unopened, logged_run, logged_scenario, reopen, run_again};
 pub use run::runner::{CheckedRun, Failure, Progress, RecordedRun, Runner, caught, hush_protocol_panics};
+pub use run::running::resumable;
 pub use run::session::{Countdown, Flight, Follower, Inside, Moment, NodePicture, Panic, Picture, Session, Status};
 pub use run::simulated_session::Run;
+pub use run::simulation::Simulation;
 pub use run::skipped::{describe_skip, skip_notes};
 pub use run::stalls::{
     Locator, TIMERS, Waiting, add_code_and_timers, claimed_label, describe_recorded_stall, lacks_progress,
@@ -111,7 +97,7 @@ pub use run::steered::{Arrival, SteeredRun, Stepped};
 pub use run::tape::TRIAL_GUARD;
 pub use run::turns::{PausedRun, current_lane, is_round_over, let_others_run, play_round, spoil_round};
 pub use run::work::Work;
-pub use stored_model::{StoredModel, has_stored_model, stored_handlers, stored_model};
+pub use stored_model::StoredModel;
 pub use text::diagnostic::{Diagnostic, Mistake, Span, nearest};
 pub use text::{diagnostic, syntax};
 

@@ -31,17 +31,19 @@ impl ExpectationRole {
     }
 }
 
-/// Returns whether a scenario expects a claim only as a part of its plot.
-pub fn is_plot(scenario: &Scenario, claim: &Claim) -> bool {
-    let mut same = scenario.expect.iter().filter(|expectation| expectation.claim == *claim).peekable();
+impl Scenario {
+    /// Returns whether a scenario expects a claim only as a part of its plot.
+    pub fn is_plot(&self, claim: &Claim) -> bool {
+        let mut same = self.expect.iter().filter(|expectation| expectation.claim == *claim).peekable();
 
-    same.peek().is_some() && same.all(|expectation| expectation.role != ExpectationRole::Required)
-}
+        same.peek().is_some() && same.all(|expectation| expectation.role != ExpectationRole::Required)
+    }
 
-/// Returns whether a claim only describes the planned run. Named properties and planned failures also describe the protocol.
-pub fn is_only_plot(scenario: &Scenario, claim: &Claim) -> bool {
-    let is_about_protocol = matches!(claim, Claim::Holds(_)) || expected_failure(claim).is_some();
-    !is_about_protocol && is_plot(scenario, claim)
+    /// Returns whether a claim only describes the planned run. Named properties and planned failures also describe the protocol.
+    pub fn is_only_plot(&self, claim: &Claim) -> bool {
+        let is_about_protocol = matches!(claim, Claim::Holds(_)) || expected_failure(claim).is_some();
+        !is_about_protocol && self.is_plot(claim)
+    }
 }
 
 /// If a claim expects the protocol to fail, returns the claim that a correct protocol would meet.
@@ -58,9 +60,11 @@ pub fn expected_failure(claim: &Claim) -> Option<Claim> {
     }
 }
 
-/// Returns the indexes of the expectations that at least one seed of a test must meet.
-pub fn guards(scenario: &Scenario) -> Vec<usize> {
-    (0..scenario.expect.len()).filter(|index| scenario.expect[*index].role == ExpectationRole::Guard).collect()
+impl Scenario {
+    /// Returns the indexes of the expectations that at least one seed of a test must meet.
+    pub fn guards(&self) -> Vec<usize> {
+        (0..self.expect.len()).filter(|index| self.expect[*index].role == ExpectationRole::Guard).collect()
+    }
 }
 
 /// Returns an entry of `expect` without the `Plot` or `Sometimes` around it.

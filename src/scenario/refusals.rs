@@ -67,12 +67,12 @@ impl Scenario {
                 (rule, "a search cannot finish if operations repeat forever", "limit their number with  times: 2")
             }
         };
-        let entry = workload_entry(self, rule);
+        let entry = self.workload_entry(rule);
         self.diagnostic(Mistake::says(says).at(entry.map_or(0..0, Node::head)).note(note))
     }
-}
 
-/// Returns the workload entry from which a rule was made.
-pub fn workload_entry(scenario: &Scenario, rule: usize) -> Option<&Node> {
-    scenario.tree.list("workload").get(rule - scenario.tree.list("faults").len())
+    /// Returns the workload entry from which a rule was made.
+    pub fn workload_entry(&self, rule: usize) -> Option<&Node> {
+        self.tree.list("workload").get(rule - self.tree.list("faults").len())
+    }
 }

@@ -22,23 +22,25 @@ pub struct StoredModel {
     pub events: u64,
 }
 
-/// Returns whether a scenario stores a model. The regression tests of release 0.5.0 do not.
-pub fn has_stored_model(test: &Scenario) -> bool {
-    value(&test.tree, "hunt").is_some_and(|hunt| hunt.field("model").is_some())
-}
+impl Scenario {
+    /// Returns whether a scenario stores a model. The regression tests of release 0.5.0 do not.
+    pub fn has_stored_model(&self) -> bool {
+        value(&self.tree, "hunt").is_some_and(|hunt| hunt.field("model").is_some())
+    }
 
-/// Returns the handlers that ran in the failing run of a regression test. The tests of release 0.6.0 store none.
-pub fn stored_handlers(test: &Scenario) -> Vec<String> {
-    let handlers = value(&test.tree, "hunt").and_then(|hunt| decode_field(hunt, "handlers").ok()?);
-    handlers.unwrap_or_default()
-}
+    /// Returns the handlers that ran in the failing run of a regression test. The tests of release 0.6.0 store none.
+    pub fn stored_handlers(&self) -> Vec<String> {
+        let handlers = value(&self.tree, "hunt").and_then(|hunt| decode_field(hunt, "handlers").ok()?);
+        handlers.unwrap_or_default()
+    }
 
-/// Returns the model that a scenario stores, if it has one. Errors point into the scenario's file.
-pub fn stored_model(test: &Scenario) -> Result<Option<StoredModel>, Diagnostic> {
-    let Some(hunt) = value(&test.tree, "hunt") else { return Ok(None) };
-    let Some(model) = value(hunt, "model") else { return Ok(None) };
+    /// Returns the model that a scenario stores, if it has one. Errors point into the scenario's file.
+    pub fn stored_model(&self) -> Result<Option<StoredModel>, Diagnostic> {
+        let Some(hunt) = value(&self.tree, "hunt") else { return Ok(None) };
+        let Some(model) = value(hunt, "model") else { return Ok(None) };
 
-    read(test, hunt, model).map(Some).map_err(|mistake| test.diagnostic(mistake))
+        read(self, hunt, model).map(Some).map_err(|mistake| self.diagnostic(mistake))
+    }
 }
 
 fn read(test: &Scenario, hunt: &Node, model: &Node) -> Checked<StoredModel> {

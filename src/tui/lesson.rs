@@ -5,7 +5,7 @@ use crate::code::{Code, ReadSource};
 use crate::questions::{CorrectAnswer, Question, Seeds, Topic};
 use crate::rules::ReadBoxes;
 use crate::show::{Mark, Show};
-use pessimist_check::{self as check, Claim, Violation, is_momentary};
+use pessimist_check::{self as check, Claim, Violation};
 use pessimist_explain::{Posed, StoryInput, distinct};
 use pessimist_explore::{RunOutcome, outcome_of};
 use pessimist_node::EventId;
@@ -70,14 +70,18 @@ impl Future {
             seeds,
             certain_at_end: violations
                 .iter()
-                .filter(|it| !is_momentary(&opened.judge, it))
+                .filter(|it| !opened.judge.is_momentary(it))
                 .map(|it| it.event)
                 .collect(),
             is_unjudged: matches!(outcome_of(scenario, &opened), RunOutcome::NotJudged(_)),
             failures: failures(scenario, &opened.judge, opened.session.as_mut(), &rulings),
             code: Code::default(),
             read_boxes: None,
-            boxes_in_force: runner.iter().flat_map(|runner| runner.contracts()).map(|it| it.rules).collect(),
+            boxes_in_force: runner
+                .iter()
+                .flat_map(|runner| &runner.protocol().contracts)
+                .map(|it| it.rules)
+                .collect(),
         };
         let violations = violations.iter().filter(|violation| !is_allowed(scenario, violation)).map(mark).collect();
         let source = scenario.text().to_owned();

@@ -21,7 +21,9 @@ fn fails_too(bug: &Registry, solution: &Registry, small: &Shrunk) -> Option<Stri
     let seed = scenario.plan.seed;
     let judged = match correct.judge(seed) {
         // The solution behaves differently, so a step of the schedule is not possible. It must pass with the other steps.
-        Err(Failure::Stuck(_)) => wrong.script(seed).and_then(|script| correct.rehearse_to_rest(seed, &script, true)),
+        Err(Failure::Stuck(_)) => {
+            wrong.scripts().script(seed).and_then(|script| correct.scripts().rehearse_to_rest(seed, &script, true))
+        }
         judged => judged,
     };
     let repeatable = Repeatable { scenario: &scenario, runner: correct.as_ref(), seed };

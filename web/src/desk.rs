@@ -14,7 +14,7 @@ use pessimist_program::Program;
 use pessimist_report::comes_up;
 use pessimist_report::diagram::Drawing;
 use pessimist_report::{Film, Filmed, unfinished_run};
-use pessimist_scenario::{BRANCH_HEADING, is_plot, without_outdated_texts};
+use pessimist_scenario::{BRANCH_HEADING, };
 use pessimist_scenario::{RecordedRun, Session};
 use pessimist_trace::{Digest, Lines, MOST_DRAWN};
 use pessimist_trace::{Tree, event_text};
@@ -223,7 +223,7 @@ impl Desk {
 
     fn run(&mut self, wanted: Wanted) -> Result<Value, String> {
         let scenario = Scenario::parse(&wanted.name, &wanted.text, wanted.variant.as_deref());
-        let mut scenario = without_outdated_texts(scenario.map_err(|mistake| mistake.render(false))?);
+        let mut scenario = scenario.map_err(|mistake| mistake.render(false))?.without_outdated_texts();
         if let Some(seed) = wanted.seed {
             scenario.set_seed(seed);
         }
@@ -267,7 +267,7 @@ impl Desk {
         });
         let effects = opened.session.trace().facts().filter(|(.., fact)| matches!(fact, Fact::Effect { .. })).count();
         let mut by_hand = scenario.plan.rules.iter().zip(0..).filter(|(rule, _)| !given_labels.contains(&rule.label));
-        let has_idle_deed = by_hand.any(|(_, id)| opened.session.applied(id) == 0);
+        let has_idle_deed = by_hand.any(|(_, id)| opened.session.whole_simulation().is_none_or(|it| it.applied(id) == 0));
         let answer = json!({
             "hasIdleDeed": has_idle_deed,
             "run": self.runs.len(),
@@ -297,7 +297,7 @@ fn last_step(session: &mut dyn Session, time: SimTime) -> Option<Value> {
     let mut events: Vec<EventId> = (last.saturating_sub(STEP_DISTANCE)..=last).map(EventId).collect();
     events.sort_by_key(|event| (trace.record(*event).time(), trace.fact(*event).is_some()));
     events.into_iter().rev().find_map(|event| {
-        let located = session.locate(event)?;
+        let located = session.simulation(event)?.locate(event)?;
         let places = &located.places;
         let at = places.fails.as_ref().or(located.made_at().first()).or(places.begins.as_ref())?;
         let words = event_text(session.trace(), event);
@@ -315,7 +315,7 @@ fn swept(scenario: &Scenario, runner: &dyn Runner, seeds: u32) -> Result<Value, 
         Trouble::Endless(..) | Trouble::Unwritten(_) => "a run would never end".to_owned(),
     })?;
 
-    let is_required = scenario.expect.iter().any(|it| !is_plot(scenario, &it.claim));
+    let is_required = scenario.expect.iter().any(|it| !scenario.is_plot(&it.claim));
     let (how, lack) = match swept.scorecard().conclude() {
         Conclusion::Broken => ("broken", None),
         Conclusion::NotJudged(why) => ("unjudged", Some(format!("Not judged: {why}"))),

@@ -8,7 +8,7 @@ use pessimist_course::exam::origins::copied_scenarios;
 use pessimist_explore::proof::{Prover, Verdict};
 use pessimist_program::{Program, locked};
 use pessimist_report::proof::ProofReport;
-use pessimist_scenario::{conditions_in, invariant};
+use pessimist_scenario::{conditions_in, };
 use serde_json::{Value, json};
 use std::path::Path;
 use std::sync::{Arc, Mutex};
@@ -94,7 +94,7 @@ impl Folder {
         let scenario = &Scenario::parse(called, text(called)?, None).map_err(|mistake| mistake.render(false))?;
         let runner = registry.prepare(scenario).map_err(|mistake| mistake.render(false))?;
         // As in the test, the promise is among the conditions.
-        let mut conditions = invariant(scenario).to_vec();
+        let mut conditions = scenario.invariant().to_vec();
         for (_, text) in conditions_in(text(PROGRAM_CONDITIONS)?) {
             if conditions.iter().all(|condition| condition.text() != text) {
                 conditions.push(

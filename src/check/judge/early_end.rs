@@ -1,7 +1,6 @@
 //! The claims and the calls that the end of a run has cut off.
 
 use super::Judge;
-use super::skipped::RunDetails;
 use crate::claim::Claim;
 use crate::history::{Ending, OperationHistory};
 use pessimist_node::{OperationId, SimSpan, SimTime};
@@ -60,7 +59,30 @@ impl TooShort {
     }
 }
 
-impl RunDetails {
+/// The findings of longer runs about a run that has ended.
+#[derive(Clone, Debug, Default)]
+pub struct Hindsight {
+    /// The claims that are false only because the run has ended too early. They are not judged.
+    pub too_short: Vec<TooShort>,
+    /// The claims that are true only because the run has ended at a lucky moment.
+    pub livelocks: Vec<Livelock>,
+    /// Sentences about the claims that stay broken in a longer run, if that run shows more.
+    pub later_notes: Vec<String>,
+}
+
+impl Judge {
+    /// Returns the findings of longer runs. There are none until somebody has made such runs.
+    pub fn hindsight(&self) -> &Hindsight {
+        &self.hindsight
+    }
+
+    /// Returns them for the caller to fill in.
+    pub fn hindsight_mut(&mut self) -> &mut Hindsight {
+        &mut self.hindsight
+    }
+}
+
+impl Hindsight {
     /// Returns the finding about a claim for which the run was too short.
     pub fn too_short_for(&self, claim: &Claim) -> Option<&TooShort> {
         self.too_short.iter().find(|found| found.claim == *claim)
@@ -75,14 +97,16 @@ impl RunDetails {
     }
 }
 
-/// Returns the calls whose clients still wait at the end of a run, and which the measures count as unanswered. A call is not counted
-/// if it has waited less than the slowest answer took.
-pub fn overdue_calls(judge: &Judge, end: SimTime) -> Vec<&OperationHistory> {
-    let answered = judge.history.operations().filter(|call| matches!(call.ending, Ending::Ok(_)));
-    let slowest = answered.filter_map(|call| Some(call.ended?.time.since(call.invoked.time))).max();
+impl Judge {
+    /// Returns the calls whose clients still wait at the end of a run, and which the measures count as unanswered. A call is not counted
+    /// if it has waited less than the slowest answer took.
+    pub fn overdue_calls(&self, end: SimTime) -> Vec<&OperationHistory> {
+        let answered = self.history.operations().filter(|call| matches!(call.ending, Ending::Ok(_)));
+        let slowest = answered.filter_map(|call| Some(call.ended?.time.since(call.invoked.time))).max();
 
-    let waiting = judge.history.operations().filter(|call| judge.is_waiting(call));
-    waiting.filter(|call| end.since(call.invoked.time) >= slowest.unwrap_or_default()).collect()
+        let waiting = self.history.operations().filter(|call| self.is_waiting(call));
+        waiting.filter(|call| end.since(call.invoked.time) >= slowest.unwrap_or_default()).collect()
+    }
 }
 
 /// Returns the time after which a call's client gives up, by its own clock; `None` if it waits for ever.

@@ -44,44 +44,46 @@ pub fn properties_of(contract: &Contract) -> impl Iterator<Item = Property> + '_
     named.flat_map(|property| property.parts().to_vec())
 }
 
-/// Returns what the protocol of a judge's run guarantees.
-pub fn guaranteed(judge: &Judge) -> &Guaranteed {
-    &judge.guaranteed
-}
-
-/// Tells a judge what the protocol of its run guarantees.
-pub fn set_guaranteed(judge: &mut Judge, guaranteed: Guaranteed) {
-    judge.guaranteed = guaranteed;
-}
-
-/// Returns whether a property must hold in a run whose scenario names none.
-pub fn is_required_by_default(judge: &Judge, property: Property) -> bool {
-    if let Some(guaranteed) = &judge.guaranteed.properties {
-        return guaranteed.contains(&property);
+impl Judge {
+    /// Returns what the protocol of a judge's run guarantees.
+    pub fn guaranteed(&self) -> &Guaranteed {
+        &self.guaranteed
     }
 
-    match property {
-        // An old leader may go on until it hears of the new one.
-        Property::SinglePrimary => false,
-        // Scalar timestamps, such as Lamport's, order concurrent events by design.
-        Property::StrongClockCondition => judge.causality.has_vectors(),
-        _ => true,
+    /// Tells a judge what the protocol of its run guarantees.
+    pub fn set_guaranteed(&mut self, guaranteed: Guaranteed) {
+        self.guaranteed = guaranteed;
     }
-}
 
-/// Returns the guarantees that the end of a run must meet if its scenario names no property.
-///
-/// A box promises progress only under its assumptions. So its liveness properties are left out if the scenario has a fault that the box
-/// excludes, or if the run gives the nodes no chance. Its safety properties always count, so a lost write is never passed over.
-pub fn guarantees_of_the_end(judge: &Judge) -> Vec<Property> {
-    let Guaranteed { broken_assumptions, repair_task, .. } = &judge.guaranteed;
-    let has_chance = || !judge.is_blocked_for_ever() && repair_task.is_none_or(|task| !needs_task(judge, task));
-    let is_promised = |property: &Property| {
-        let limits_it = |assumption: &Exclusion| assumption.only_for.is_none_or(|name| name == property.name());
-        !broken_assumptions.iter().any(limits_it) && has_chance()
-    };
+    /// Returns whether a property must hold in a run whose scenario names none.
+    pub fn is_required_by_default(&self, property: Property) -> bool {
+        if let Some(guaranteed) = &self.guaranteed.properties {
+            return guaranteed.contains(&property);
+        }
 
-    judge.guaranteed.of_the_end().filter(|property| !property.is_liveness() || is_promised(property)).collect()
+        match property {
+            // An old leader may go on until it hears of the new one.
+            Property::SinglePrimary => false,
+            // Scalar timestamps, such as Lamport's, order concurrent events by design.
+            Property::StrongClockCondition => self.causality.has_vectors(),
+            _ => true,
+        }
+    }
+
+    /// Returns the guarantees that the end of a run must meet if its scenario names no property.
+    ///
+    /// A box promises progress only under its assumptions. So its liveness properties are left out if the scenario has a fault that the box
+    /// excludes, or if the run gives the nodes no chance. Its safety properties always count, so a lost write is never passed over.
+    pub fn guarantees_of_the_end(&self) -> Vec<Property> {
+        let Guaranteed { broken_assumptions, repair_task, .. } = &self.guaranteed;
+        let has_chance = || !self.is_blocked_for_ever() && repair_task.is_none_or(|task| !needs_task(self, task));
+        let is_promised = |property: &Property| {
+            let limits_it = |assumption: &Exclusion| assumption.only_for.is_none_or(|name| name == property.name());
+            !broken_assumptions.iter().any(limits_it) && has_chance()
+        };
+
+        self.guaranteed.of_the_end().filter(|property| !property.is_liveness() || is_promised(property)).collect()
+    }
 }
 
 /// Returns whether a message was lost, and nobody has asked for this task since the last write of a key and the last fault.

@@ -126,7 +126,9 @@ impl Majorities {
     }
 }
 
-/// Returns the first leader without a majority, in a run whose nodes declare votes.
-pub fn unelected_leader(judge: &Judge) -> Option<UnelectedLeader> {
-    judge.majorities.unelected.filter(|_| judge.evidence.has(FactKind::Voted))
+impl Judge {
+    /// Returns the first leader without a majority, in a run whose nodes declare votes.
+    pub fn unelected_leader(&self) -> Option<UnelectedLeader> {
+        self.majorities.unelected.filter(|_| self.evidence.has(FactKind::Voted))
+    }
 }

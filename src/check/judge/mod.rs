@@ -15,6 +15,7 @@ pub mod clocks;
 pub mod consistency;
 pub mod consumption;
 pub mod damaged_lines;
+pub mod details;
 pub mod early_end;
 pub mod exclusion;
 pub(super) mod guaranteed;
@@ -24,7 +25,6 @@ pub mod outcomes;
 pub mod raft;
 pub mod service;
 pub mod siblings;
-pub mod skipped;
 pub mod snapshot;
 pub mod strong_convergence;
 pub mod workloads;
@@ -41,6 +41,7 @@ use broadcast::Broadcasts;
 use clocks::{Causality, Estimates, Stamps};
 use consistency::{Consistency, Ordered};
 use consumption::Consumption;
+use details::RunDetails;
 use exclusion::Locks;
 use guaranteed::Guaranteed;
 use intent::Intent;
@@ -53,7 +54,6 @@ use pessimist_trace::called;
 use raft::Raft;
 use service::Service;
 use siblings::Writes;
-use skipped::{FaultOrigin, RunDetails, Skip};
 use snapshot::Snapshots;
 use std::sync::Arc;
 use strong_convergence::StrongConvergence;
@@ -75,9 +75,8 @@ pub struct Judge {
     causality: Causality,
     pub(super) snapshots: Snapshots,
     majorities: Majorities,
-    skipped: Vec<(usize, Skip)>,
-    details: RunDetails,
-    fault_origins: Vec<FaultOrigin>,
+    pub(super) details: RunDetails,
+    hindsight: early_end::Hindsight,
     /// The numbers of the scenario's questions that have come up.
     asked: Vec<usize>,
     pub(super) writes: CopyOnWrite<Writes>,
@@ -97,29 +96,22 @@ pub struct Judge {
     service: Option<Box<Service>>,
     /// The total size of all messages; `None` if it is not measured.
     pub(super) message_bytes: Option<u64>,
-    /// Whether the run has ended because nothing more could happen.
-    pub(super) is_quiet: bool,
     guaranteed: Guaranteed,
 }
 
-/// Tells a judge that its run has ended because nothing more could happen. Then more time would not have helped an open request.
-pub fn mark_quiet(judge: &mut Judge) {
-    judge.is_quiet = true;
-}
-
-/// Sets whether the rules for Maelstrom's nodes apply. Keys then begin without a value, so no initial value can explain a read. And
-/// `Installed` means that the store was replaced, so it must not go back.
-pub fn set_maelstrom_rules(judge: &mut Judge, apply: bool) {
-    judge.consistency.starts_empty = apply;
-    judge.raft.snapshots_replace = apply;
-}
-
-/// Returns the number of notes among the first events of a judge's run.
-pub fn notes_among(judge: &Judge, events: u32) -> u32 {
-    judge.history.notes.iter().take_while(|(at, _)| at.event.0 < events).count() as u32
-}
-
 impl Judge {
+    /// Sets whether the rules for Maelstrom's nodes apply. Keys then begin without a value, so no initial value can explain a read. And
+    /// `Installed` means that the store was replaced, so it must not go back.
+    pub fn set_maelstrom_rules(&mut self, apply: bool) {
+        self.consistency.starts_empty = apply;
+        self.raft.snapshots_replace = apply;
+    }
+
+    /// Returns the number of notes among the first events of a judge's run.
+    pub fn notes_among(&self, events: u32) -> u32 {
+        self.history.notes.iter().take_while(|(at, _)| at.event.0 < events).count() as u32
+    }
+
     /// Creates a judge for a run that has not begun.
     pub fn new(cluster: Cluster) -> Self {
         Judge {
@@ -134,9 +126,8 @@ impl Judge {
             causality: Causality::new(cluster.len()),
             snapshots: Snapshots::default(),
             majorities: Majorities::new(cluster.len()),
-            skipped: Vec::new(),
             details: RunDetails::default(),
-            fault_origins: Vec::new(),
+            hindsight: Default::default(),
             asked: Vec::new(),
             writes: CopyOnWrite::default(),
             consistency: Consistency::default(),
@@ -151,7 +142,6 @@ impl Judge {
             requests: Requests::default(),
             service: None,
             message_bytes: None,
-            is_quiet: false,
             guaranteed: Guaranteed::default(),
             cluster,
         }
@@ -189,7 +179,7 @@ impl Judge {
 
     /// Returns the first violation of a property. An error says why the run cannot be judged.
     pub(super) fn check(&self, property: Property) -> Result<Option<Violation>, String> {
-        if let Some(reason) = self.details.excuse(&crate::Claim::Holds(property)) {
+        if let Some(reason) = self.hindsight.excuse(&crate::Claim::Holds(property)) {
             return Err(reason);
         }
 

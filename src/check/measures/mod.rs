@@ -167,7 +167,7 @@ impl Judge {
     /// Computes the measures of some calls of this run, which ended at `end`.
     pub(crate) fn measure_calls(&self, calls: &[Call], end: SimTime) -> Measures {
         let measures = Measures::of_calls(calls, end);
-        if self.is_quiet { Measures { due: measures.asked(), ..measures } } else { measures }
+        if self.details.is_quiet { Measures { due: measures.asked(), ..measures } } else { measures }
     }
 
     /// Returns the acknowledged writes that are lost, as if the run ended now: those that the survivor's log lacks, or, if there

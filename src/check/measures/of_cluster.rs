@@ -1,7 +1,6 @@
 //! The figures that the facts of servers show, whatever clients have seen.
 
 use super::figures::millis;
-use super::table::measure_of;
 use super::{Figure, Reading};
 use crate::claim::Measure;
 use crate::judge::Judge;
@@ -18,10 +17,10 @@ pub struct ClusterFigure {
 /// All these figures, in the order in which users see them.
 pub static OF_CLUSTER: [ClusterFigure; 9] = [
     other("honest_edits_lost", Measure::HonestEditsLost.words(), |judge, end| {
-        measure_of(judge, Measure::HonestEditsLost, end).map(Reading::exact)
+        judge.measure_of(Measure::HonestEditsLost, end).map(Reading::exact)
     }),
     other("in_doubt_ms", Measure::InDoubtMs.words(), |judge, end| {
-        let value = measure_of(judge, Measure::InDoubtMs, end)?;
+        let value = judge.measure_of(Measure::InDoubtMs, end)?;
         Some(Reading { value, is_cut_off: judge.doubts.is_longest_open(judge.history.now) })
     }),
     other("nodes_reached", "nodes reached", |judge, end| {

@@ -296,11 +296,11 @@ impl Judge {
             _ => Ok(()),
         }
     }
-}
 
-/// Returns a measure of a run that ended at `end`; `None` if the run does not show it.
-pub fn measure_of(judge: &Judge, measure: Measure, end: SimTime) -> Option<f64> {
-    judge.measured(measure, end).ok()
+    /// Returns a measure of a run that ended at `end`; `None` if the run does not show it.
+    pub fn measure_of(&self, measure: Measure, end: SimTime) -> Option<f64> {
+        self.measured(measure, end).ok()
+    }
 }
 
 fn judged_reads(judge: &Judge) -> Result<Vec<ReadStaleness>, Unmeasured> {

@@ -247,7 +247,7 @@ fn op(kind: u8, key: u8, fresh: i64) -> Op {
 
 /// Creates overlapping calls to a linearizable store. Some clients give up; their calls may take effect before, later or never.
 fn linearizable(steps: &[Step]) -> Vec<Call> {
-    let mut store = pessimist_protocols::store::Store::default();
+    let mut store = pessimist_node::parts::store::Store::default();
     let mut calls: Vec<Call> = Vec::new();
     // The open call of each client, with its result if it has taken effect.
     let mut pending: SortedMap<usize, (usize, Option<Datum>)> = SortedMap::new();
@@ -290,7 +290,7 @@ fn linearizable(steps: &[Step]) -> Vec<Call> {
 /// the writes that they depend on.
 fn causal(steps: &[Step]) -> Vec<Call> {
     let mut calls: Vec<Call> = Vec::new();
-    let mut stores = vec![pessimist_protocols::store::Store::default(); 4];
+    let mut stores = vec![pessimist_node::parts::store::Store::default(); 4];
     // For each replica, the writes that it has executed, in order. A new write depends on all of them.
     let mut done: Vec<Vec<usize>> = vec![Vec::new(); 4];
     let mut depends: SortedMap<usize, Vec<usize>> = SortedMap::new();

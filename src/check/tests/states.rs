@@ -174,8 +174,7 @@ fn only_the_members_of_the_latest_leader_are_replicas() {
 
 #[test]
 fn only_a_leader_of_a_given_term_needs_no_majority() {
-    let is_unelected =
-        |history: &str| crate::unelected_leader(&judge(&format!("{history} \n n3 votes 5 n3"))).is_some();
+    let is_unelected = |history: &str| judge(&format!("{history} \n n3 votes 5 n3")).unelected_leader().is_some();
     assert!(!is_unelected("n2 recovers 1 1 \n n1 recovers 1 1 \n n1 leads 1"));
     assert!(is_unelected("n1 leads 1"));
     assert!(is_unelected("n1 recovers 1 1 \n n1 leads 2"));

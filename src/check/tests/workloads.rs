@@ -72,7 +72,7 @@ fn initial_values_are_named_unless_keys_must_begin_without_one() {
             assert_eq!(ruling, Ruling::Held);
             assert!(verdict.text.ends_with(&format!(", if x began with {initial}")), "{}", verdict.text);
             let mut strict = judge(&history);
-            crate::set_maelstrom_rules(&mut strict, true);
+            strict.set_maelstrom_rules(true);
             assert!(strict.violation(level).is_some(), "{level}: {history}");
         }
         assert_ruling(level, Ruling::Broken, "c1 txn #0 x ? \n c1 read #0 5 \n c1 txn #1 x ? \n c1 read #1 6");

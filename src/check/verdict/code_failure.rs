@@ -5,11 +5,10 @@
 
 use super::miss::is_about_last_state;
 use super::states::tell_state;
-use super::{Finding, Miss, is_momentary};
+use super::{Finding, Miss};
 use crate::claim::Claim;
 use crate::judge::Judge;
 use crate::property::{Property, definition_of};
-use crate::run_details;
 use crate::violation::Violation;
 
 const REASON: &str = "the run ends early, with an error in the protocol's code";
@@ -23,12 +22,12 @@ pub fn tells_of_code_failure(verdict: &str) -> bool {
 impl Judge {
     /// Returns the reason not to judge a property, if an error has ended the run and the result depends on that end.
     pub(crate) fn excuse_after_code_failure(&self, property: Property, found: Option<&Violation>) -> Option<String> {
-        if !run_details(self).code_has_failed {
+        if !self.details().code_has_failed {
             return None;
         }
 
         let depends_on_the_end = match found {
-            Some(violation) => definition_of(property).is_broken_while_unfinished || !is_momentary(self, violation),
+            Some(violation) => definition_of(property).is_broken_while_unfinished || !self.is_momentary(violation),
             None => definition_of(property).needs_the_end || is_about_last_state(property),
         };
         depends_on_the_end.then(|| REASON.to_owned())
@@ -39,7 +38,7 @@ impl Judge {
     pub(super) fn unless_code_failed(&self, claim: &Claim, finding: Finding) -> Finding {
         let is_final =
             matches!(finding.miss, Some(Miss::Late(_) | Miss::OtherValue | Miss::Failed | Miss::Succeeded));
-        if !run_details(self).code_has_failed || is_final {
+        if !self.details().code_has_failed || is_final {
             return finding;
         }
 

@@ -1,10 +1,9 @@
 //! Claims about the end of a run, `Eventually(that: .., after: End)`, and the step that decides a missed `Eventually`.
 
 use super::states::tell_state;
-use super::{Finding, Miss, miss};
+use super::{Finding, Miss};
 use crate::claim::{Claim, Property, Since, State};
 use crate::judge::Judge;
-use crate::run_details;
 use pessimist_node::{EventId, SharedSort, SimTime};
 use pessimist_trace::count_of;
 
@@ -34,7 +33,7 @@ impl Judge {
 
     /// Returns the finding for a claim that is true at the end of the run only by chance.
     pub(super) fn find_livelock(&self, claim: &Claim) -> Option<Finding> {
-        let livelock = run_details(self).livelocks.iter().find(|livelock| livelock.claim == *claim)?;
+        let livelock = self.hindsight().livelocks.iter().find(|livelock| livelock.claim == *claim)?;
         let what = tell_state(self, final_state(claim)?);
 
         let text = format!(
@@ -84,21 +83,23 @@ impl Judge {
 pub const TRUE_FROM_START: &str =
     "it is true from the start, so it checks nothing. For the end of the run, add `after: End`";
 
-/// Returns whether a condition is true as soon as the nodes have booted.
-pub fn is_true_from_start(judge: &Judge, condition: &str) -> bool {
-    let steps = judge.meeting_steps(condition).unwrap_or_default();
-    steps.first().is_some_and(|(at, holds)| *holds && at.time == SimTime::ZERO)
-}
+impl Judge {
+    /// Returns whether a condition is true as soon as the nodes have booted.
+    pub fn is_true_from_start(&self, condition: &str) -> bool {
+        let steps = self.meeting_steps(condition).unwrap_or_default();
+        steps.first().is_some_and(|(at, holds)| *holds && at.time == SimTime::ZERO)
+    }
 
-/// Returns the event at which a condition of `Always` becomes false, or after which a state of `Eventually` stays false.
-pub fn deciding_event(judge: &Judge, claim: &Claim, end: SimTime) -> Option<EventId> {
-    match claim {
-        Claim::Always(_) | Claim::Eventually { .. } => match (claim, miss(judge, claim, end)?) {
-            (_, Miss::False(event)) => Some(event),
-            (Claim::Eventually { that, .. }, Miss::NotReached(_)) => judge.turning_point(that),
+    /// Returns the event at which a condition of `Always` becomes false, or after which a state of `Eventually` stays false.
+    pub fn deciding_event(&self, claim: &Claim, end: SimTime) -> Option<EventId> {
+        match claim {
+            Claim::Always(_) | Claim::Eventually { .. } => match (claim, self.miss(claim, end)?) {
+                (_, Miss::False(event)) => Some(event),
+                (Claim::Eventually { that, .. }, Miss::NotReached(_)) => self.turning_point(that),
+                _ => None,
+            },
             _ => None,
-        },
-        _ => None,
+        }
     }
 }
 
@@ -118,20 +119,23 @@ pub fn can_be_lost(claim: &Claim) -> bool {
     final_state(claim).is_some()
 }
 
-/// Returns the times at which the nodes have left the state that a claim about the end needs, in order.
-pub fn losses_of_goal(judge: &Judge, claim: &Claim) -> Vec<SimTime> {
-    let steps = match final_state(claim) {
-        None => None,
-        Some(State::HasLeader) => {
-            let mut ends: Vec<SimTime> = judge.history.leaderships().filter_map(|it| Some(it.until?.time)).collect();
-            ends.shared_sort();
-            return ends;
-        }
-        Some(State::Meets(condition)) => judge.meeting_steps(condition),
-        Some(_) => judge.equal_steps(),
-    };
+impl Judge {
+    /// Returns the times at which the nodes have left the state that a claim about the end needs, in order.
+    pub fn losses_of_goal(&self, claim: &Claim) -> Vec<SimTime> {
+        let steps = match final_state(claim) {
+            None => None,
+            Some(State::HasLeader) => {
+                let mut ends: Vec<SimTime> =
+                    self.history.leaderships().filter_map(|it| Some(it.until?.time)).collect();
+                ends.shared_sort();
+                return ends;
+            }
+            Some(State::Meets(condition)) => self.meeting_steps(condition),
+            Some(_) => self.equal_steps(),
+        };
 
-    let steps = steps.unwrap_or_default();
-    let losses = steps.windows(2).filter(|pair| matches!(pair, [(_, true), (_, false)]));
-    losses.map(|pair| pair[1].0.time).collect()
+        let steps = steps.unwrap_or_default();
+        let losses = steps.windows(2).filter(|pair| matches!(pair, [(_, true), (_, false)]));
+        losses.map(|pair| pair[1].0.time).collect()
+    }
 }

@@ -3,7 +3,6 @@
 use super::{Finding, Miss, Ruling};
 use crate::claim::{Claim, Since};
 use crate::judge::Judge;
-use crate::run_details;
 use pessimist_node::{SimSpan, SimTime};
 
 impl Finding {
@@ -18,7 +17,7 @@ impl Judge {
     /// The entry is that fault, or one that the fault triggers. All other claims count, or a further fault could hide their failure.
     pub(super) fn unless_held_up(&self, claim: &Claim, finding: Finding) -> Finding {
         let lacks_entry = finding.ruling == Ruling::Broken && finding.miss == Some(Miss::NeverHappened);
-        let is_held_up = needed_label(claim).is_some_and(|label| run_details(self).held_up.is_still_waiting(label));
+        let is_held_up = needed_label(claim).is_some_and(|label| self.details().held_up.is_still_waiting(label));
 
         if lacks_entry && is_held_up {
             Finding::postponed("", &format!("a fault was still waiting for a leader at the end ({})", finding.text))
@@ -30,8 +29,8 @@ impl Judge {
     /// Returns whether the run ends before a deadline because a fault had to wait. The deadline counts from the moment `since`, which
     /// the wait has postponed to the time `from`.
     pub(super) fn ends_before_deadline(&self, since: &Since, from: SimTime, within: SimSpan, end: SimTime) -> bool {
-        let has_waited = since.label().is_some_and(|label| run_details(self).held_up.has_waited(label));
-        has_waited && !self.is_quiet && end.since(from) < within
+        let has_waited = since.label().is_some_and(|label| self.details().held_up.has_waited(label));
+        has_waited && !self.details.is_quiet && end.since(from) < within
     }
 }
 

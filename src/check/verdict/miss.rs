@@ -48,23 +48,25 @@ pub enum Miss {
     Opposite,
 }
 
-/// Returns why a claim is not true of a run that ended at `end`; `None` if it is true.
-pub fn miss(judge: &Judge, claim: &Claim, end: SimTime) -> Option<Miss> {
-    judge.find(claim, end).miss
-}
+impl Judge {
+    /// Returns why a claim is not true of a run that ended at `end`; `None` if it is true.
+    pub fn miss(&self, claim: &Claim, end: SimTime) -> Option<Miss> {
+        self.find(claim, end).miss
+    }
 
-/// Returns what the run lacks for a claim that has nothing to judge; `None` if the claim has another ruling.
-pub fn lack(judge: &Judge, claim: &Claim, end: SimTime) -> Option<String> {
-    let finding = judge.find(claim, end);
-    (finding.ruling == Ruling::NothingToJudge).then(|| finding.lack.unwrap_or(finding.text))
-}
+    /// Returns what the run lacks for a claim that has nothing to judge; `None` if the claim has another ruling.
+    pub fn lack(&self, claim: &Claim, end: SimTime) -> Option<String> {
+        let finding = self.find(claim, end);
+        (finding.ruling == Ruling::NothingToJudge).then(|| finding.lack.unwrap_or(finding.text))
+    }
 
-/// Returns whether a violation is a fact about the moment of its event, whatever happens later. Otherwise only the end of the run shows
-/// it: for example, the event of a lost write is its acknowledgement.
-pub fn is_momentary(judge: &Judge, violation: &Violation) -> bool {
-    let Violation { promise, event, culprits, .. } = violation;
-    let is_about_the_end = is_about_last_state(*promise) || culprits.iter().any(|culprit| culprit > event);
-    !is_about_the_end || judge.violations().any(|seen| seen.promise == *promise)
+    /// Returns whether a violation is a fact about the moment of its event, whatever happens later. Otherwise only the end of the run shows
+    /// it: for example, the event of a lost write is its acknowledgement.
+    pub fn is_momentary(&self, violation: &Violation) -> bool {
+        let Violation { promise, event, culprits, .. } = violation;
+        let is_about_the_end = is_about_last_state(*promise) || culprits.iter().any(|culprit| culprit > event);
+        !is_about_the_end || self.violations().any(|seen| seen.promise == *promise)
+    }
 }
 
 /// Returns whether a property says what must be true when the run has ended.

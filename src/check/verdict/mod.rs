@@ -14,9 +14,9 @@ mod outages;
 mod states;
 
 pub use code_failure::tells_of_code_failure;
-pub use defaults::{Applicable, applicable_properties};
-pub use end::{TRUE_FROM_START, can_be_lost, deciding_event, is_true_from_start, losses_of_goal};
-pub use miss::{Miss, is_momentary, lack, miss};
+pub use defaults::Applicable;
+pub use end::{TRUE_FROM_START, can_be_lost};
+pub use miss::Miss;
 
 use crate::claim::{Answer, Claim, Measure};
 use crate::history::{Ending, OperationHistory};
@@ -178,7 +178,7 @@ impl Judge {
     }
 
     fn find(&self, claim: &Claim, end: SimTime) -> Finding {
-        if let Some(reason) = crate::run_details(self).excuse(claim) {
+        if let Some(reason) = self.hindsight().excuse(claim) {
             return Finding::undecided(reason);
         }
 

@@ -98,7 +98,7 @@ impl Judge {
     pub(super) fn due_operations(&self, label: &str, end: SimTime) -> Vec<&OperationHistory> {
         let mut operations: Vec<&OperationHistory> = self.history.labelled(label).collect();
         if let Some(first) = operations.first().map(|first| first.invoked.time)
-            && !self.is_quiet
+            && !self.details.is_quiet
         {
             let allowed = SimSpan(self.slowest_answer(&operations).0.saturating_mul(MARGIN));
             operations

@@ -2,7 +2,7 @@
 
 use crate::history::{Ending, FaultHistory, History, Moment, undoes};
 use crate::judge::Judge;
-use crate::judge::skipped::{FaultOrigin, fault_origins};
+use crate::judge::details::FaultOrigin;
 use pessimist_node::{ClockChange, Fault, NodeId, SimTime};
 
 /// The share of a link's messages that a total loss takes, in parts per million.
@@ -107,7 +107,7 @@ impl Judge {
     fn endless_faults(&self) -> impl Iterator<Item = &Fault> {
         let has_duration = |begun: &FaultHistory| {
             let is_timed = |origin: &FaultOrigin| origin.event == begun.from.event && origin.lasting.is_some();
-            fault_origins(self).iter().any(is_timed)
+            self.details().fault_origins.iter().any(is_timed)
         };
         let is_over = |begun: &FaultHistory| begun.until.is_some() || self.history.repair_of(begun).is_some();
 

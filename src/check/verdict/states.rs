@@ -1,6 +1,6 @@
 //! Claims about states that a run must reach in time: [`Claim::Eventually`](crate::Claim::Eventually).
 
-use super::end::{TRUE_FROM_START, is_true_from_start};
+use super::end::TRUE_FROM_START;
 use super::{Finding, Miss, undeclared};
 use crate::claim::{Since, State};
 use crate::history::{Ending, Moment, OperationHistory};
@@ -69,7 +69,9 @@ impl Judge {
                     return Finding::postponed(&format!("{claim}: "), lack);
                 }
                 let text = match end > moment.time {
-                    _ if self.is_quiet => format!("{claim}: not reached, and nothing more can happen{during}"),
+                    _ if self.details.is_quiet => {
+                        format!("{claim}: not reached, and nothing more can happen{during}")
+                    }
                     true => format!("{claim}: not in the remaining {}{during}", brief(end.since(moment.time))),
                     false => format!("{claim}: not reached, and the run has no later event{during}"),
                 };
@@ -89,7 +91,7 @@ impl Judge {
         }
         match slowest {
             None => Finding::never(&after.map(Since::to_string).unwrap_or_default()),
-            Some(_) if after.is_none() && matches!(that, State::Meets(it) if is_true_from_start(self, it)) => {
+            Some(_) if after.is_none() && matches!(that, State::Meets(it) if self.is_true_from_start(it)) => {
                 Finding { is_reached: true, ..Finding::nothing(&format!("{claim}: "), TRUE_FROM_START) }
             }
             Some((took, event)) => Finding::held(format!("{claim}: {}{caveat}", brief(took)), Some(event)),

@@ -21,7 +21,7 @@ use pessimist_report::compare::{
 };
 use pessimist_report::csv::csv_of_texts;
 use pessimist_report::unfinished;
-use pessimist_scenario::{CheckedRun, Failure, Runner, exclusion_note};
+use pessimist_scenario::{CheckedRun, Failure, Runner};
 use pessimist_trace::{grouped, hung};
 use std::ops::Range;
 use std::path::PathBuf;
@@ -292,7 +292,7 @@ fn whole_runs(
     if let Some(note) = scenarios.iter().find_map(|(_, scenario)| kept_test_note(scenario)) {
         message!("{}", hung("note: ", &note).join("\n"));
     }
-    let excluded = scenarios.iter().zip(runners).map(|((_, scenario), runner)| exclusion_note(scenario, &**runner));
+    let excluded = scenarios.iter().zip(runners).map(|((_, scenario), runner)| scenario.exclusion_note(&**runner));
     Ok(Results { checks, runs, excluded: excluded.collect() })
 }
 

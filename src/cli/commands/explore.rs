@@ -20,7 +20,7 @@ use pessimist_explore::{
 };
 use pessimist_kernel::search::{Arrivals, Bounds, Flaw};
 use pessimist_report::search::SearchReport;
-use pessimist_scenario::{RecordedRun, search_exclusion_note, searched_conditions};
+use pessimist_scenario::RecordedRun;
 use pessimist_trace::hung;
 use std::path::PathBuf;
 
@@ -91,7 +91,7 @@ pub fn explore(invocation: &Invocation, explore: &Explore) -> Result<Exit, CliEr
     test.check(invocation, explore.out.as_deref())?;
     let runner = invocation.registry.prepare(&scenario)?;
     let wanted = &scenario.exploration.wanted;
-    let has_conditions = !searched_conditions(&scenario).is_empty();
+    let has_conditions = !scenario.searched_conditions().is_empty();
     let mut omissions = search_omissions(&invocation.registry, &scenario);
     let undecided = |why: String| CliError::Message(Exit::Undecided, format!("{}: {why}", scenario.name));
     omissions.extend(missing_field(&scenario, runner.as_ref()).map_err(undecided)?);
@@ -158,7 +158,7 @@ pub fn explore(invocation: &Invocation, explore: &Explore) -> Result<Exit, CliEr
     add_ignored_arrivals(&scenario, &*runner, &mut report);
     omissions.extend(result_omissions(&scenario.exploration, space.as_ref(), report.cut_short));
 
-    let excluded = search_exclusion_note(&scenario, runner.as_ref());
+    let excluded = scenario.search_exclusion_note(runner.as_ref());
     let output = SearchReport {
         called: &explore.scenario,
         scenario: &scenario,

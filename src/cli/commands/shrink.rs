@@ -12,7 +12,7 @@ use crate::prepared_run::changes::prepare_with_changes;
 use crate::progress::{Progress, interrupted, interruptible, pool};
 use crate::settings::SettingOptions;
 use clap::Args;
-use pessimist_check::{Claim, Property, run_details};
+use pessimist_check::{Claim, Property};
 use pessimist_explain::headed;
 use pessimist_explore::shrink::{self, Extent, Goal, Keep, Shrunk, Stand, up_to_violation, without_negation};
 use pessimist_explore::sweep::Trouble;
@@ -152,7 +152,7 @@ fn finished_run(
         &shown_claims(scenario),
         Vigilance::Thorough,
     );
-    let Some(found) = run_details(&run.judge).too_short.first() else { return Ok(Ok(run)) };
+    let Some(found) = run.judge.hindsight().too_short.first() else { return Ok(Ok(run)) };
     if matches!(goal(shrink, scenario, &run), Ok(Some(_))) {
         return Ok(Ok(run));
     }
@@ -169,7 +169,7 @@ fn end_without_goal(
     scenario: &Scenario,
     run: &CheckedRun,
 ) -> Option<(Scenario, CheckedRun)> {
-    let livelock = run_details(&run.judge).livelocks.first()?;
+    let livelock = run.judge.hindsight().livelocks.first()?;
     let longer = scenario.with_faults(&[Change::Until(SimSpan(livelock.lost_at.0)).to_string()]).ok()?;
 
     let run = invocation.registry.prepare(&longer).ok()?.judge(longer.plan.seed).ok()?;

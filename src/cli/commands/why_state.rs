@@ -42,7 +42,7 @@ pub(super) fn why_state(
     }
 
     let state = if why.all || why.format == WhyFormat::Json {
-        session.whole_state(at, node)
+        session.simulation(at).and_then(|it| it.whole_state(at, node))
     } else {
         session.state(at, node)
     };

@@ -6,7 +6,7 @@ use crate::prepared_run::PreparedRun;
 use pessimist_check::{Property, Ruling};
 use pessimist_node::{EventId, NodeId};
 use pessimist_report::shown_violations;
-use pessimist_scenario::{Field, RecordedRun, is_plot, line_in, nearest};
+use pessimist_scenario::{Field, RecordedRun, line_in, nearest};
 use pessimist_trace::hung_as_written;
 
 pub(super) enum Subject {
@@ -83,7 +83,7 @@ fn violation(property: Property, opened: &RecordedRun) -> Result<Subject, CliErr
 fn failure(prepared: &PreparedRun, opened: &RecordedRun) -> Result<Subject, CliError> {
     let rulings = prepared.rulings(opened);
     let mut missed =
-        rulings.iter().filter(|(ruling, it)| *ruling == Ruling::Broken && !is_plot(&prepared.scenario, &it.claim));
+        rulings.iter().filter(|(ruling, it)| *ruling == Ruling::Broken && !prepared.scenario.is_plot(&it.claim));
     let violations = shown_violations(&prepared.scenario, &opened.judge);
 
     let failed = opened.session.panic().map(|panic| panic.event);

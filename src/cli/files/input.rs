@@ -9,7 +9,7 @@ use crate::invocation::Invocation;
 use crate::output::message;
 use pessimist_node::{EventId, SimSpan, SimTime};
 use pessimist_report::event_names;
-use pessimist_scenario::{Scenario, library, without_outdated_texts};
+use pessimist_scenario::{Scenario, library};
 use pessimist_trace::{Trace, TraceFile, plain};
 use std::path::Path;
 
@@ -69,7 +69,7 @@ fn unchanged_input(invocation: &Invocation, name: &str, variant: Option<&str>) -
     match invocation.inputs.open(path) {
         Ok(reader) => {
             let own = Scenario::from_reader(&source::called(path), reader, variant)?;
-            return scenario(without_outdated_texts(own));
+            return scenario(own.without_outdated_texts());
         }
         // `load` explains why the file cannot be read.
         Err(_) if path.exists() || path.extension().is_some() => return scenario(Scenario::load(path, variant)?),

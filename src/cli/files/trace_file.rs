@@ -3,7 +3,7 @@
 use pessimist_check::{Ruling, Verdict};
 use pessimist_kernel::StopReason;
 use pessimist_node::{EventId, HandlerFailure, SimTime};
-use pessimist_scenario::{Diagnostic, Failure, Panic, Scenario, Session, mark_unread, syntax};
+use pessimist_scenario::{Diagnostic, Failure, Panic, Scenario, Session, syntax};
 use pessimist_trace::{Digest, Footer, Header, RecordedError, RecordedVerdict, TRACE_FORMAT, TRACE_VERSION};
 use std::cell::RefCell;
 use std::io::Write;
@@ -125,7 +125,7 @@ pub fn bare_scenario(header: &Header) -> Result<Scenario, Diagnostic> {
     let of_tree = |name, other: String| written(name).unwrap_or(other);
     let protocol = of_tree("protocol", "Unknown".to_owned());
     let mut scenario = bare(&protocol, &of_tree("cluster", all())).or_else(|_| bare("Unknown", &all()))?;
-    mark_unread(&mut scenario);
+    scenario.mark_unread();
     Ok(scenario)
 }
 

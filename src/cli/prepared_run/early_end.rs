@@ -2,10 +2,10 @@
 
 use super::PreparedRun;
 use crate::error::CliError;
-use pessimist_check::{Later, run_details};
+use pessimist_check::Later;
 use pessimist_explore::{CutOff, EndedRun, NoVerdict, Repeatable, RunOutcome, cut_off, needed_end, outcome_of};
 use pessimist_node::{SimSpan, SimTime};
-use pessimist_scenario::{Change, RecordedRun, is_changed};
+use pessimist_scenario::{Change, RecordedRun};
 use pessimist_trace::{Lines, hung};
 
 /// The heading of a note on an early end that leaves the outcome of the run as it is.
@@ -49,7 +49,7 @@ impl PreparedRun {
 
     fn too_short_note(&self, repeatable: Repeatable<'_>, run: EndedRun<'_>, until: SimTime) -> Vec<String> {
         let end = SimSpan(run.end.0);
-        let later = run_details(run.judge).too_short.iter().map(|found| found.later).max();
+        let later = run.judge.hindsight().too_short.iter().map(|found| found.later).max();
 
         let text = match later {
             Some(Later::Starving) => {
@@ -86,7 +86,7 @@ impl PreparedRun {
 
     /// Returns what the end has cut off, if the scenario was changed. Otherwise its author has chosen the end.
     fn cut_off(&self, run: EndedRun<'_>) -> Option<CutOff> {
-        let cut = cut_off(&self.scenario, run).filter(|_| is_changed(&self.scenario))?;
+        let cut = cut_off(&self.scenario, run).filter(|_| self.scenario.is_changed())?;
 
         // The open calls of a broken run are its symptom, and more time would not help.
         let is_broken = || matches!(outcome_of(&self.scenario, run), RunOutcome::Broken(_));

@@ -272,7 +272,7 @@ impl PreparedRun {
         let bar = Progress::open_ended();
         // Lines of the run may go to the same terminal.
         let is_quiet = matches!(lines, Lines::None | Lines::Digest(_));
-        let is_slow = self.runner.runner().is_some_and(|runner| runner.starts_processes());
+        let is_slow = self.runner.runner().is_some_and(|runner| runner.protocol().starts_processes);
         let mut is_short_of_memory = false;
         let mut progress = |events: u32, time: SimTime| {
             if events / EVENTS_BETWEEN_PROBES > reached.0 / EVENTS_BETWEEN_PROBES {

@@ -6,15 +6,14 @@ use crate::error::{CliError, Exit, exit_after};
 use crate::prepared_run::PreparedRun;
 use crate::prepared_run::recorded::RecordedTrace;
 use crate::progress::{Progress, interrupted, interruptible};
-use pessimist_check::{Claim, Measures, Meter, Question, Ruling, Verdict, run_details};
+use pessimist_check::{Claim, Measures, Meter, Question, Ruling, Verdict};
 use pessimist_explain::{Posed, Printed, headed};
 use pessimist_explore::{RunOutcome, Scorecard, first_violation, needed_end, outcome_of};
 use pessimist_node::{EventId, HandlerFailure};
 use pessimist_report::diagram::Medium;
 use pessimist_report::story::{RunSource, TerminalStory};
 use pessimist_report::{comes_up, frequency, questions};
-use pessimist_scenario::is_maelstrom;
-use pessimist_scenario::{Panic, RecordedRun, Recovery, find_critical_step, is_changed, is_plot};
+use pessimist_scenario::{Panic, RecordedRun, Recovery, find_critical_step};
 use pessimist_trace::{COLUMNS, count_of, describe, wrap};
 
 /// Maximum number of events for a question about many runs, if nobody has asked for its answer. Our choice: about a second.
@@ -32,7 +31,7 @@ impl PreparedRun {
 
     /// Returns the trace whose stored verdicts count. They are those at its end, so they do not count if a longer run has changed them.
     fn record_with_verdicts(&self, opened: &RecordedRun) -> Option<&RecordedTrace> {
-        let is_final = needed_end(&opened.judge).is_none() && run_details(&opened.judge).livelocks.is_empty();
+        let is_final = needed_end(&opened.judge).is_none() && opened.judge.hindsight().livelocks.is_empty();
         self.record().filter(|_| is_final)
     }
 
@@ -76,7 +75,7 @@ impl PreparedRun {
 
         let mut card = Scorecard::default();
         for (expectation, (ruling, _)) in scenario.expect.iter().zip(self.rulings(opened)) {
-            if !is_plot(scenario, &expectation.claim) {
+            if !scenario.is_plot(&expectation.claim) {
                 card.add(&expectation.text, ruling);
             } else if ruling != Ruling::NothingToJudge {
                 // A run may miss its plot.
@@ -144,7 +143,7 @@ impl PreparedRun {
 
         // A lesson explains the violation that it has planned, but its text is withheld after a change.
         let is_planned =
-            !is_changed(&self.scenario) && matches!(outcome_of(&self.scenario, opened), RunOutcome::Held);
+            !self.scenario.is_changed() && matches!(outcome_of(&self.scenario, opened), RunOutcome::Held);
         if is_planned {
             return Vec::new();
         }
@@ -177,7 +176,7 @@ impl PreparedRun {
             source,
             runner: self.runner.runner(),
             // Tests of Maelstrom nodes are often too long to repeat, or have run in real time.
-            may_guess_causes: is_maelstrom(&self.scenario),
+            may_guess_causes: self.scenario.is_maelstrom(),
             called: &self.called,
             variant: self.variant.as_deref(),
             chapter: chapter_of(&self.called, self.variant.as_deref()).filter(|_| self.record().is_none()),
@@ -225,7 +224,7 @@ impl PreparedRun {
 
     /// Returns the run's measures as text.
     fn card(&self, opened: &RecordedRun) -> String {
-        let measure = || match opened.session.message_bytes() {
+        let measure = || match opened.session.whole_simulation().and_then(|it| it.message_bytes()) {
             Some(bytes) => Measures::of_run(&opened.judge, &Meter::of_bytes(bytes), opened.session.end()).card(),
             None => self.runner.measure(self.scenario.plan.seed).map_or_else(String::new, |it| it.card()),
         };

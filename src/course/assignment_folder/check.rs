@@ -16,7 +16,7 @@ use crate::programs::rules::refusals;
 use crate::programs::script_tests::script_tests;
 use crate::skeletons::is_marker;
 use crate::skeletons::test_list::{HIDDEN, Method, PUBLIC, TEST_LIST};
-use pessimist_check::{Claim, doubts};
+use pessimist_check::Claim;
 use pessimist_program::{Program, abandon};
 use pessimist_scenario::Expectation;
 use pessimist_trace::files::PrivateFolder;
@@ -195,7 +195,7 @@ impl Checker<'_> {
                 let judged = (!conditions.is_empty()).then(|| runner.judge(scenario.plan.seed).ok()).flatten();
                 notes.extend(conditions.iter().filter_map(|expected| {
                     let run = judged.as_ref()?;
-                    let why = doubts(&run.judge, &expected.claim, run.end).into_iter().next()?;
+                    let why = run.judge.doubts(&expected.claim, run.end).into_iter().next()?;
                     Some(format!("in {file}, {} may test nothing: {why}", expected.text))
                 }));
             } else if file.contains(char::is_whitespace) {

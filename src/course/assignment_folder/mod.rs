@@ -25,7 +25,7 @@ use crate::skeletons::test_list::{
 };
 use crate::skeletons::title;
 use pessimist_program::Language;
-use pessimist_scenario::{Scenario, has_stored_model, invariant, nearest, stored_handlers};
+use pessimist_scenario::{Scenario, nearest};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -188,8 +188,8 @@ impl AssignmentFolder {
         let scenario =
             Scenario::parse(&path, text, None).map_err(|error| format!("{path} has a mistake\n{error}"))?;
         let needs = |field: &str| Err(wrong(format!("expected the field `{field}` in {}, found none", row.scenario)));
-        let has_promise = !invariant(&scenario).is_empty();
-        let is_kept_find = has_stored_model(&scenario) || !stored_handlers(&scenario).is_empty();
+        let has_promise = !scenario.invariant().is_empty();
+        let is_kept_find = scenario.has_stored_model() || !scenario.stored_handlers().is_empty();
         let has_hunt = scenario.tree.field("hunt").is_some() && !is_kept_find;
         let inherits = !earlier_parts(&scenario).map_err(|why| format!("{path}: {why}"))?.is_empty();
         let can_inherit = row.is_hidden() && script.is_none() && matches!(row.method, Method::Seeds(_));

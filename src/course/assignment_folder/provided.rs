@@ -8,7 +8,7 @@ use crate::programs::tokens::{Kind, tokens};
 use crate::skeletons::test_list::{HIDDEN, Rules, TEST_LIST};
 use pessimist_kernel::CLIENTS;
 use pessimist_program::Language;
-use pessimist_scenario::{Scenario, named_kinds, searched_conditions};
+use pessimist_scenario::Scenario;
 use regex::Regex;
 use std::collections::BTreeSet;
 use std::sync::LazyLock;
@@ -122,9 +122,9 @@ fn parsed(files: &[File]) -> impl Iterator<Item = Scenario> {
 
 /// Returns the messages, timers and attributes that a scenario names.
 fn names_in(scenario: &Scenario) -> BTreeSet<String> {
-    let mut names: BTreeSet<String> = named_kinds(scenario).map(str::to_owned).collect();
+    let mut names: BTreeSet<String> = scenario.named_kinds().map(str::to_owned).collect();
     let conditions = scenario.conditions();
-    let all = conditions.iter().map(|condition| &**condition).chain(searched_conditions(scenario));
+    let all = conditions.iter().map(|condition| &**condition).chain(scenario.searched_conditions());
     for condition in all.filter(|condition| condition.reads_states()) {
         let found = NAME.captures_iter(condition.text()).map(|found| found.extract::<1>().1[0]);
         names.extend(found.filter(|name| !condition.is_fact(name)).map(str::to_owned));

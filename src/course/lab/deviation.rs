@@ -3,7 +3,7 @@
 use super::missing::missing_timers;
 use super::repetition::repetition;
 use super::{Finding, Lab, losses};
-use pessimist_check::{Claim, Ending, Miss, deciding_event, miss};
+use pessimist_check::{Claim, Ending, Miss};
 use pessimist_explain::is_repair;
 use pessimist_node::{EventId, Fault, SimTime};
 use pessimist_report::diagram::{Focus, excerpt};
@@ -83,7 +83,7 @@ pub(super) fn wrong_step(focus: Focus) -> Option<EventId> {
 
 /// Returns the first answer that contradicts a claim about labelled calls.
 fn wrong_answer(run: &RecordedRun, claim: &Claim) -> Option<EventId> {
-    let missed = miss(&run.judge, claim, run.session.end())?;
+    let missed = run.judge.miss(claim, run.session.end())?;
     let is_wrong = |ending: &Ending| match (claim, ending) {
         (Claim::Got(_, expected), Ending::Ok(found)) => found != expected,
         (_, Ending::Ok(_)) => matches!(missed, Miss::Succeeded | Miss::Lost | Miss::Opposite),
@@ -114,7 +114,7 @@ fn start_of_waiting(run: &RecordedRun, claim: &Claim, until: EventId) -> EventId
 
     since
         .or_else(counted_from)
-        .or_else(|| deciding_event(&run.judge, claim, run.session.end()))
+        .or_else(|| run.judge.deciding_event(claim, run.session.end()))
         .or_else(first_fault)
         .or_else(first_step)
         .unwrap_or(until)

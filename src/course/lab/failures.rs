@@ -11,7 +11,7 @@ use super::short_run::{
 };
 use super::stalls::{StallReport, with_operation};
 use super::{FailureKind, Finding, Lab, name, places};
-use pessimist_check::{Claim, Miss, Property, Ruling, Violation, miss};
+use pessimist_check::{Claim, Miss, Property, Ruling, Violation};
 use pessimist_explore::shrink::{Goal, Keep, Shrunk, found_boots, found_steps, goal_of, shrink};
 use pessimist_explore::{Purpose, RunFailure, Searched, failed_claim};
 use pessimist_kernel::{Plan, StopReason};
@@ -203,7 +203,7 @@ impl Lab {
             finding.details.extend(self.with_more_time(scenario, seed, judged.over, claim));
         }
 
-        let (focus, until) = match (miss(&judged.judge, claim, judged.end), missed_between(opened, claim)) {
+        let (focus, until) = match (judged.judge.miss(claim, judged.end), missed_between(opened, claim)) {
             (Some(Miss::False(event)), _) => (add_chart(opened.session.as_mut(), event, finding), event),
             (_, Some((_, until))) if self.effort > 0 => {
                 let focus = first_deviation(opened, claim, recovery.and_then(Recovery::turning_point), until);

@@ -3,9 +3,9 @@
 use super::regressions::Passed;
 use super::short_run::at_option;
 use super::{FailureKind, Finding, Lab, name};
-use pessimist_check::{Judge, UnelectedLeader, skipped_faults};
+use pessimist_check::{Judge, UnelectedLeader};
 use pessimist_explore::{Grounds, has_nothing_to_check};
-use pessimist_scenario::{CheckedRun, Scenario, describe_skip, is_regression_test};
+use pessimist_scenario::{CheckedRun, Scenario, describe_skip};
 use pessimist_trace::count_of;
 
 impl Lab {
@@ -14,7 +14,7 @@ impl Lab {
         let scenario = self.load(file, None)?;
 
         // A regression test that expects nothing is about an error in the protocol's code.
-        if is_regression_test(&scenario) || !has_nothing_to_check(&scenario, &*self.prepare(&scenario)?) {
+        if scenario.is_regression_test() || !has_nothing_to_check(&scenario, &*self.prepare(&scenario)?) {
             return Ok(passed);
         }
 
@@ -73,7 +73,7 @@ impl Lab {
 
     /// Returns the finding for a test in whose runs the fault at this position never happened. `judge` is that of one of them.
     pub(super) fn untested(&self, scenario: &Scenario, judge: &Judge, index: usize) -> Box<Finding> {
-        let skipped = skipped_faults(judge).iter().filter(|(other, _)| *other == index);
+        let skipped = judge.details().skipped_faults.iter().filter(|(other, _)| *other == index);
         let mut finding = Finding {
             headline: "a fault of this test never happened, so the test shows nothing".to_owned(),
             details: skipped.map(|(_, skip)| describe_skip(scenario, index, *skip)).collect(),

@@ -5,7 +5,7 @@ use super::short_run::save_run;
 use super::{FailureKind, Finding, Lab, ReplayMethod, cannot_be_run};
 use pessimist_explore::hunt::{self, Find, Hunt};
 use pessimist_explore::sweep::Trouble;
-use pessimist_scenario::{Scenario, describe_skip, hunt_limits};
+use pessimist_scenario::{Scenario, describe_skip};
 use std::path::Path;
 
 /// Number of the scenario's own runs before a hunt: our choice. They check the counts and deadlines, which a hunt leaves out.
@@ -22,7 +22,7 @@ impl Lab {
         let scenario = self.load(file, None)?;
         let runner = self.prepare(&scenario)?;
         // The scenario's own crashes know no limit of nodes.
-        if hunt_limits(&scenario).is_none_or(|limits| limits.down.is_none()) {
+        if scenario.hunt_limits().is_none_or(|limits| limits.down.is_none()) {
             self.each_seed(file, seed..seed.saturating_add(OWN_RUNS))?;
         }
         self.announce(file, ReplayMethod::Hunt { seed });

@@ -5,7 +5,7 @@ use super::{Finding, Lab, ReplayMethod, cannot_be_run};
 use crate::assignments::{self, Assignment, How, Test};
 use crate::skeletons::test_list::HIDDEN;
 use pessimist_program::locked;
-use pessimist_scenario::{Scenario, inherited_assignments};
+use pessimist_scenario::Scenario;
 use std::ops::Range;
 
 /// Returns the assignments whose tests a scenario inherits.
@@ -16,7 +16,7 @@ pub(crate) fn earlier_parts(scenario: &Scenario) -> Result<Vec<&'static Assignme
             format!("inherits: expected an assignment of ours, found {name:?}\naccepted: {}", accepted.join(" "))
         })
     };
-    inherited_assignments(scenario).iter().map(find).collect()
+    scenario.inherited_assignments().iter().map(find).collect()
 }
 
 impl Lab {

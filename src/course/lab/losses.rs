@@ -45,7 +45,7 @@ pub(super) fn lost_writes(session: &mut dyn Session, until: EventId) -> Option<S
     // Each node keeps the last of its crashes that has lost something.
     let mut lost = SortedMap::new();
     for (crash, node) in crashes.into_iter().rev() {
-        if let writes @ 1.. = session.lost_writes(crash, node) {
+        if let writes @ 1.. = session.simulation(crash).map_or(0, |it| it.lost_writes(crash, node)) {
             lost.insert(node, writes);
         }
     }

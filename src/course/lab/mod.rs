@@ -45,7 +45,7 @@ use failures::{differ_only_in_notes, differences, first_difference};
 use pessimist_explore::{Grounds, Purpose, RunFailure, first_failing_seed};
 use pessimist_kernel::Plan;
 use pessimist_program::{Program, Stopwatch, locked, with_program};
-use pessimist_scenario::{CheckedRun, Failure, RecordedRun, Registry, Runner, Scenario, is_regression_test};
+use pessimist_scenario::{CheckedRun, Failure, RecordedRun, Registry, Runner, Scenario};
 use pessimist_trace::{Digest, Lines};
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -261,7 +261,7 @@ impl Lab {
     pub(crate) fn run_and_retest(&self, file: &str, seed: Option<u64>) -> Result<(Ran, Passed), Box<Finding>> {
         let scenario = self.load(file, seed)?;
         let runner = self.prepare(&scenario)?;
-        let may_try_others = seed.is_none() && !is_regression_test(&scenario);
+        let may_try_others = seed.is_none() && !scenario.is_regression_test();
         let seed = scenario.plan.seed;
         let judged = self.within(&name(&scenario, seed), || runner.judge(seed))?;
 
@@ -325,7 +325,7 @@ impl Lab {
     pub(crate) fn test_seeds(&self, file: &str, seeds: Range<u64>) -> Result<Vec<String>, Box<Finding>> {
         let scenario = self.load(file, None)?;
         // The field `hunt` of a regression test has its model. Grading asks only what its stored run shows.
-        let is_regression = is_regression_test(&scenario);
+        let is_regression = scenario.is_regression_test();
         if is_regression && !self.is_grading() {
             self.run(file, None)?;
         }

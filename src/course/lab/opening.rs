@@ -87,7 +87,7 @@ impl Lab {
 
     fn runs_main_file(&self, session: &mut dyn Session, event: EventId) -> bool {
         let Some(main_file) = &self.program else { return false };
-        let Some(located) = session.locate(event) else { return false };
+        let Some(located) = session.simulation(event).and_then(|it| it.locate(event)) else { return false };
 
         let places = &located.places;
         let mut lines = places.begins.iter().chain(&places.ran).chain(places.effects.iter().flatten());

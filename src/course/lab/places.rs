@@ -25,7 +25,7 @@ pub(super) fn causes(session: &mut dyn Session, at: EventId, run: &str) -> Vec<S
     for (step, place) in steps.iter().zip(places) {
         lines.extend(event_lines(step.event, at, &step.words, &[step.note.clone(), place]));
     }
-    let missing = || session.locate(at)?.places.missing;
+    let missing = || session.simulation(at)?.locate(at)?.places.missing;
     lines.extend((!has_places).then(missing).flatten().map(|why| format!("No lines: {why}")));
     lines
 }
@@ -54,17 +54,17 @@ pub(super) fn last_steps(session: &mut dyn Session, run: &str) -> Vec<String> {
 
 /// Names the handler and the line of an event. A built-in client has none, so then it names the line that has sent its message.
 pub(super) fn place(session: &mut dyn Session, event: EventId) -> Option<String> {
-    let located = session.locate(event)?;
+    let located = session.simulation(event)?.locate(event)?;
     located.describe().or_else(|| {
         let handled = session.trace().record(located.handled);
         let send = handled.cause().filter(|_| handled.kind() == EventKind::Deliver)?;
-        Some(format!("reply sent by {}", session.locate(send)?.describe()?))
+        Some(format!("reply sent by {}", session.simulation(send)?.locate(send)?.describe()?))
     })
 }
 
 /// Names the handler that an event starts, and the last line that is known to have run in this step.
 pub(super) fn step_place(session: &mut dyn Session, event: EventId) -> Option<String> {
-    let located = session.locate(event).filter(|located| located.handled == event)?;
+    let located = session.simulation(event)?.locate(event).filter(|located| located.handled == event)?;
     let (handler, places) = (located.describe()?, &located.places);
     let is_named = |file: &str| places.begins.as_ref().is_some_and(|begins| begins.file == file);
     Some(match (places.ran.last(), places.effects.last().and_then(|callers| callers.first())) {

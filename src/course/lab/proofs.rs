@@ -5,7 +5,7 @@ use crate::assignments::Assignment;
 use crate::programs::files::read_text;
 use pessimist_condition::{Condition, Problem};
 use pessimist_explore::proof::{Failure, Prover, Refusal, Verdict};
-use pessimist_scenario::{Scenario, conditions_in, invariant};
+use pessimist_scenario::{Scenario, conditions_in};
 
 /// The file with the student's conditions in a crate.
 pub const CONDITIONS: &str = "src/invariant.txt";
@@ -19,7 +19,7 @@ const MOST_STATES: usize = 5000;
 pub fn first_conditions(assignment: &Assignment) -> Option<String> {
     let (name, text) = assignment.scenarios.first()?;
     let scenario = Scenario::parse(name, text, None).ok()?;
-    let promise = invariant(&scenario).first()?.text();
+    let promise = scenario.invariant().first()?.text();
     Some(format!("# The property.\n{promise}\n\n# Your conditions, one on a line.\n"))
 }
 
@@ -39,7 +39,7 @@ impl Lab {
 
     /// Returns whether a scenario has a promise to prove.
     pub(crate) fn has_promise(&self, file: &str) -> bool {
-        self.load(file, None).is_ok_and(|scenario| !invariant(&scenario).is_empty())
+        self.load(file, None).is_ok_and(|scenario| !scenario.invariant().is_empty())
     }
 
     fn conditions_file(&self) -> &'static str {
@@ -98,7 +98,7 @@ impl Lab {
     fn conditions(&self, scenario: &Scenario) -> Result<Vec<PlacedCondition>, Box<Finding>> {
         let text = read_text(&self.folder.join(self.conditions_file()));
         let text = text.map_err(|error| cannot_be_run(self.conditions_file(), &error.to_string()))?;
-        let promises = invariant(scenario);
+        let promises = scenario.invariant();
         let mut conditions: Vec<PlacedCondition> = promises.iter().map(|promise| (None, promise.clone())).collect();
         for (line, text) in conditions_in(&text) {
             if promises.iter().all(|promise| promise.text() != text) {

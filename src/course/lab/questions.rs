@@ -3,7 +3,7 @@
 
 use super::Lab;
 use super::short_run::at_option;
-use pessimist_check::{Claim, Miss, condition, condition_of, deciding_event, miss};
+use pessimist_check::{Claim, Miss, condition, condition_of};
 use pessimist_condition::Condition;
 use pessimist_node::{Cluster, EventId, NodeId, SourceLine};
 use pessimist_scenario::{Missing, RecordedRun, Session, Waiting, missed_between};
@@ -61,11 +61,11 @@ impl Lab {
         let Some(text) = condition_of(claim).filter(|_| self.effort > 0) else { return Vec::new() };
         let Some((_, last)) = missed_between(run, claim) else { return Vec::new() };
         let end = run.session.end();
-        if !matches!(miss(&run.judge, claim, end), Some(Miss::False(_) | Miss::NotReached(_) | Miss::Late(_))) {
+        if !matches!(run.judge.miss(claim, end), Some(Miss::False(_) | Miss::NotReached(_) | Miss::Late(_))) {
             return Vec::new();
         }
 
-        let deciding = deciding_event(&run.judge, claim, end).unwrap_or(last);
+        let deciding = run.judge.deciding_event(claim, end).unwrap_or(last);
         let session = run.session.as_mut();
         let mut fields = match Condition::function(text) {
             Some(_) => fields_of_function(session, claim, last),
@@ -106,7 +106,9 @@ fn fields_of_function(session: &mut dyn Session, claim: &Claim, last: EventId) -
 fn words_of_function(session: &dyn Session, claim: &Claim, last: EventId) -> Option<String> {
     // A session knows the words only for a step that is marked with the claim. The mark would change charts, so a copy gets it.
     let mut copy = session.fork(&Arc::default())?;
-    copy.mark_critical(last, claim);
+    if let Some(simulation) = copy.simulation(last) {
+        simulation.mark_critical(last, claim);
+    }
     copy.replayer()?.false_condition(last)
 }
 

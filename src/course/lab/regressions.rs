@@ -3,7 +3,7 @@
 use super::{FailureKind, Finding, Lab, cannot_be_run};
 use pessimist_explore::sweep::Trouble;
 use pessimist_explore::{Purpose, Retest, RetestError, needs_retest, retest};
-use pessimist_scenario::{CheckedRun, Scenario, has_stored_model};
+use pessimist_scenario::{CheckedRun, Scenario};
 
 /// The result of a test that has found no mistake in the protocol.
 pub(crate) enum Passed {
@@ -36,7 +36,7 @@ impl Lab {
     /// Decides a regression test whose stored `run` does not fail. Returns `None` for any other run.
     pub(super) fn retest(&self, test: &Scenario, run: &CheckedRun) -> Result<Option<Passed>, Box<Finding>> {
         // A submission may send other messages than the teacher's solution. Its mark must not depend on the steps that are skipped.
-        let keeps_its_mark = self.is_grading() && !has_stored_model(test);
+        let keeps_its_mark = self.is_grading() && !test.has_stored_model();
         if keeps_its_mark || !needs_retest(Purpose::Test, test, run) {
             return Ok(None);
         }

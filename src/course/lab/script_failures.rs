@@ -11,7 +11,7 @@ use super::{FailureKind, Finding, Lab, cannot_be_run};
 use crate::assignments::How;
 use crate::scripts::driver::{Driven, Outcome};
 use crate::skeletons::test_list::ScriptName;
-use pessimist_check::{Ending, skipped_faults};
+use pessimist_check::Ending;
 use pessimist_explore::{Purpose, lowest_failing};
 use pessimist_node::EventId;
 use pessimist_program::{cut, printable};
@@ -96,7 +96,7 @@ impl Lab {
         // A test also fails if none of its runs has anything to judge, or if all lack a fault.
         let is_untested = !self.has_failed(script, failed, secret);
         let tests_nothing = |run: &CheckedRun| {
-            Purpose::Test.failure(&script.base, run).is_some() || !skipped_faults(&run.judge).is_empty()
+            Purpose::Test.failure(&script.base, run).is_some() || !run.judge.details().skipped_faults.is_empty()
         };
 
         lowest_failing(seeds, &|seed| {
@@ -160,7 +160,7 @@ impl Lab {
             return Err(finding.with_kind(kind_of(&scenario, &run, &failure)));
         }
 
-        match skipped_faults(&run.judge).last() {
+        match run.judge.details().skipped_faults.last() {
             _ if has_assertion => Ok(self.with_story(file, &scenario, driven, own)),
             Some((index, _)) => Err(self.untested(&scenario, &run.judge, *index)),
             None => Err(self.unrepeatable("", vec!["a run failed, and passed when it was repeated".to_owned()])),

@@ -7,7 +7,7 @@ use crate::scripts::LIBRARY;
 use crate::scripts::driver::{Driven, Driver, Outcome};
 use crate::scripts::host::Host;
 use crate::skeletons::test_list::{PUBLIC, ScriptName};
-use pessimist_check::{Skip, skipped_faults};
+use pessimist_check::Skip;
 use pessimist_explore::{Grounds, Purpose, lowest_failing};
 use pessimist_node::SimTime;
 use pessimist_program::locked;
@@ -143,7 +143,10 @@ fn without_end(base: &Scenario) -> Scenario {
 
 /// Returns whether a fault that the script has added has found no node. The script relies on it in each run.
 fn misses_own_fault(base: &Scenario, judged: &CheckedRun) -> bool {
-    skipped_faults(&judged.judge)
+    judged
+        .judge
+        .details()
+        .skipped_faults
         .iter()
         .any(|(rule, skip)| *rule >= base.plan.rules.len() && skip.spares_the_protocol() && *skip != Skip::NoTrigger)
 }

@@ -59,7 +59,7 @@ fn is_for_dead_node(trace: &Trace, lost: EventId, last: EventId) -> bool {
 
 /// Returns the line that has made a message or a fact: one in the main file, or else in any other file of a server.
 fn own_line(session: &mut dyn Session, event: EventId, main_file: &str) -> Option<SourceLine> {
-    let located = session.locate(event)?;
+    let located = session.simulation(event)?.locate(event)?;
     let lines = located.made_at();
     let other = lines.first().filter(|_| !is_at_client(session.trace(), event));
     lines.iter().find(|line| line.file == main_file).or(other).cloned()
@@ -114,7 +114,8 @@ fn source_of(session: &mut dyn Session, events: &[EventId], file: &str) -> Optio
     let steps: Vec<EventId> = boots.take(nodes).chain(events.iter().copied().take(nodes)).collect();
 
     steps.into_iter().find_map(|step| {
-        let (_, text) = session.locate(step)?.places.files.into_iter().find(|(path, _)| path == file)?;
+        let (_, text) =
+            session.simulation(step)?.locate(step)?.places.files.into_iter().find(|(path, _)| path == file)?;
         text.ok()
     })
 }

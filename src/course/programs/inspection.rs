@@ -1,4 +1,4 @@
-//! Finds code in a program that a protocol does not need, as `grading/inspection.rs` does for Rust. It protects nothing, because the system
+//! Finds code in a program that a protocol does not need, as `handing_in/inspection.rs` does for Rust. It protects nothing, because the system
 //! confines a submission. It tells a student which line can fail in grading, and refuses libraries that grading lacks or cannot repeat.
 
 use super::imports::{Import, imports, is_in_package};

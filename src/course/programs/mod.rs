@@ -1,5 +1,5 @@
 //! Coursework in Python, JavaScript, Go and Java: the tests of a student's folder, and the reading of its sources.
-//! `grading/programs` grades them.
+//! `src/grading/programs` grades them.
 
 pub mod exercise_sheet;
 pub mod files;

@@ -8,7 +8,7 @@ use crate::assignments::How;
 use crate::exam::examiner::SEEDS;
 use crate::skeletons::test_list::{PUBLIC, Row};
 use pessimist_program::Language;
-use pessimist_scenario::{Scenario, is_regression_test, searched_conditions};
+use pessimist_scenario::Scenario;
 use std::collections::BTreeMap;
 use std::io;
 use std::path::Path;
@@ -113,7 +113,7 @@ fn tests_in(folder: &Path, given: &[Row], seeds: u64) -> io::Result<Vec<PublicTe
         let test = |how, way: &str| PublicTest::new(format!("{file} {way}"), file, how);
         let text = read_text(&folder.join(file)).ok();
         let scenario = text.and_then(|text| Scenario::parse(file, &text, None).ok());
-        if scenario.as_ref().is_some_and(is_regression_test) {
+        if scenario.as_ref().is_some_and(Scenario::is_regression_test) {
             runs.push(test(How::Run, "as a regression test"));
             continue;
         }
@@ -134,7 +134,7 @@ fn tests_in(folder: &Path, given: &[Row], seeds: u64) -> io::Result<Vec<PublicTe
             let way = scenario.tree.field("hunt").map_or(format!("with {seeds} seeds"), |_| "in a hunt".to_owned());
             sweeps.push(test(How::Sweep(seeds), &way));
         }
-        let has_goal = !scenario.exploration.wanted.is_empty() || !searched_conditions(&scenario).is_empty();
+        let has_goal = !scenario.exploration.wanted.is_empty() || !scenario.searched_conditions().is_empty();
         if let Some(explore) = scenario.tree.field("explore").filter(|_| has_goal) {
             let most_states = explore.value.field("states").is_none().then_some(OWN_STATES);
             searches.push(PublicTest { most_states, ..test(How::Explore, "in every order") });

@@ -115,7 +115,7 @@ pub(crate) fn run(plan: Plan) -> Run<raft::Raft> {
 }
 
 pub(crate) fn run_with<N: Node>(plan: Plan, config: N::Config) -> Run<N> {
-    Run::new(Arc::new(plan), config, Lines::Digest(Default::default()), &mut (), &mut |_, _| true).unwrap().unwrap()
+    Run::new(Arc::new(plan), &config, Lines::Digest(Default::default())).unwrap()
 }
 
 pub(crate) fn all() -> Vec<(&'static str, Plan)> {

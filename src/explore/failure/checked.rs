@@ -1,8 +1,8 @@
 //! The checks of a scenario that expects nothing. A note names them, so that "nothing is broken" cannot be mistaken for more.
 
 use super::EndedRun;
-use pessimist_check::{Applicable, Judge, Property, Ruling, Violation, applicable_properties, guarantees_of_the_end};
-use pessimist_scenario::{Runner, Scenario, is_plot};
+use pessimist_check::{Applicable, Judge, Property, Ruling, Violation};
+use pessimist_scenario::{Runner, Scenario};
 use pessimist_trace::listed;
 
 /// Maximum number of properties that are suggested. Our choice: one line.
@@ -13,7 +13,7 @@ const SEEDS_FOR_A_CHECK: usize = 20;
 
 /// Returns the properties that the end of a run must meet although its scenario does not name them.
 pub(crate) fn guarantees(scenario: &Scenario, judge: &Judge) -> Vec<Property> {
-    if scenario.expect.is_empty() { guarantees_of_the_end(judge) } else { Vec::new() }
+    if scenario.expect.is_empty() { judge.guarantees_of_the_end() } else { Vec::new() }
 }
 
 /// Returns the violations that only the end of a run shows, if its scenario expects nothing and the protocol guarantees their properties.
@@ -25,11 +25,11 @@ pub fn broken_guarantees(scenario: &Scenario, judge: &Judge) -> Vec<Violation> {
 /// checked by default has anything to judge.
 pub fn has_checked_nothing(scenario: &Scenario, run: EndedRun<'_>) -> bool {
     if scenario.expect.is_empty() {
-        return applicable_properties(run.judge).checked.is_empty();
+        return run.judge.applicable_properties().checked.is_empty();
     }
 
     let mut claims = scenario.expect.iter().map(|expectation| &expectation.claim);
-    claims.all(|claim| is_plot(scenario, claim) && run.judge.ruling(claim, run.end).0 == Ruling::NothingToJudge)
+    claims.all(|claim| scenario.is_plot(claim) && run.judge.ruling(claim, run.end).0 == Ruling::NothingToJudge)
 }
 
 /// Returns whether a scenario expects nothing, and its first seeds give no property anything to judge. Hunts and tests ask this, because
@@ -45,7 +45,7 @@ pub fn without_expectations(scenario: &Scenario, judge: &Judge) -> Option<String
         return None;
     }
 
-    let Applicable { checked, unchecked } = applicable_properties(judge);
+    let Applicable { checked, unchecked } = judge.applicable_properties();
     let names: Vec<String> = checked.iter().map(Property::to_string).collect();
     let done = match names.is_empty() {
         true => "so nothing was checked".to_owned(),

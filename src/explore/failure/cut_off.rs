@@ -5,7 +5,7 @@
 
 use super::EndedRun;
 use super::too_short::{has_load_at, rounded_up};
-use pessimist_check::{OperationHistory, overdue_calls, run_details, timeout_of};
+use pessimist_check::{OperationHistory, timeout_of};
 use pessimist_kernel::{StopReason, Trigger};
 use pessimist_node::{SimSpan, SimTime};
 use pessimist_scenario::Scenario;
@@ -38,7 +38,7 @@ pub fn cut_off<'a>(scenario: &Scenario, run: impl Into<EndedRun<'a>>) -> Option<
 
     let repair = last_repair(scenario, run);
     let last_call = last_deadline(scenario, run);
-    let slow_message = run_details(run.judge).slow_message;
+    let slow_message = run.judge.details().slow_message;
 
     // After a repair, the nodes get as much time as the run has had.
     let length = SimSpan(run.end.0);
@@ -61,7 +61,7 @@ fn last_repair(scenario: &Scenario, run: EndedRun<'_>) -> Option<SimTime> {
         |rule: usize| scenario.plan.rules.get(rule).is_some_and(|it| matches!(it.trigger, Trigger::Every { .. }));
     let counts = |(rule, due): &&(usize, SimTime)| !repeats(*rule) || *due > run.end + SimSpan(run.end.0);
 
-    run_details(run.judge).pending_repairs.iter().filter(counts).map(|(_, due)| *due).max()
+    run.judge.details().pending_repairs.iter().filter(counts).map(|(_, due)| *due).max()
 }
 
 /// Returns the time at which the last of the open calls would be given up.
@@ -73,7 +73,7 @@ fn last_deadline(scenario: &Scenario, run: EndedRun<'_>) -> Option<SimTime> {
     };
 
     // If requests keep coming, some are open at every end. A call then counts only if it has waited for half of the run.
-    let mut calls = overdue_calls(run.judge, run.end);
+    let mut calls = run.judge.overdue_calls(run.end);
     if has_load_at(scenario, run.end) {
         calls.retain(|call| call.invoked.time.0 <= run.end.0 / 2);
     }

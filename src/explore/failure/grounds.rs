@@ -1,11 +1,8 @@
 //! Checks that runs without a failure have tested something. A test fails if they have not, and other commands print a note.
 
 use super::{Needs, Purpose};
-use pessimist_check::{
-    Claim, Judge, Measure, Miss, Property, Ruling, Skip, UnelectedLeader, doubts, miss, skipped_faults,
-    unelected_leader,
-};
-use pessimist_scenario::{CheckedRun, Expectation, Scenario, describe_skip, guards, is_plot, is_regression_test};
+use pessimist_check::{Claim, Judge, Measure, Miss, Property, Ruling, Skip, UnelectedLeader};
+use pessimist_scenario::{CheckedRun, Expectation, Scenario, describe_skip};
 use pessimist_trace::count_of;
 
 /// The evidence that the runs of a scenario have given so far. It does not depend on their order.
@@ -32,10 +29,10 @@ impl Grounds {
             claims: scenario.expect.iter().map(|expectation| expectation.text.clone()).collect(),
             needs: Needs::default(),
             unjudged: (0..scenario.expect.len())
-                .filter(|index| !is_plot(scenario, &scenario.expect[*index].claim))
+                .filter(|index| !scenario.is_plot(&scenario.expect[*index].claim))
                 .collect(),
-            unmet: guards(scenario),
-            missing: is_regression_test(scenario).then(Vec::new),
+            unmet: scenario.guards(),
+            missing: scenario.is_regression_test().then(Vec::new),
             doubts: None,
         }
     }
@@ -44,8 +41,7 @@ impl Grounds {
         let purpose = self.purpose;
         self.unjudged.retain(|index| {
             let claim = &scenario.expect[*index].claim;
-            let lacks_evidence =
-                || purpose.checks(claim) && miss(&run.judge, claim, run.end) == Some(Miss::NoEvidence);
+            let lacks_evidence = || purpose.checks(claim) && run.judge.miss(claim, run.end) == Some(Miss::NoEvidence);
             purpose.ruling(claim, &run.judge, run.end) == Ruling::NothingToJudge && !lacks_evidence()
         });
         self.needs.join(Needs::from_run(scenario, run, |claim| purpose.checks(claim)));
@@ -94,14 +90,14 @@ impl Grounds {
 
 /// Describes the first claim of a scenario's plot that a run has missed.
 pub fn missed_plot(scenario: &Scenario, run: &CheckedRun) -> Option<String> {
-    let plot = scenario.expect.iter().filter(|expectation| is_plot(scenario, &expectation.claim));
+    let plot = scenario.expect.iter().filter(|expectation| scenario.is_plot(&expectation.claim));
     let mut verdicts = plot.map(|expectation| run.judge.verdict(&expectation.claim, run.end));
     verdicts.find(|verdict| !verdict.holds).map(|verdict| verdict.text)
 }
 
 /// Describes the guards that a run has missed, for a sweep in which all runs have missed them.
 pub(crate) fn unmet_guards(scenario: &Scenario, run: &CheckedRun) -> Vec<String> {
-    let all = guards(scenario).into_iter().map(|index| &scenario.expect[index]);
+    let all = scenario.guards().into_iter().map(|index| &scenario.expect[index]);
     let unmet = all.filter(|guard| !run.judge.verdict(&guard.claim, run.end).holds);
 
     unmet.map(|guard| format!("no seed meets Sometimes({}), so a test with these seeds fails", guard.text)).collect()
@@ -110,10 +106,9 @@ pub(crate) fn unmet_guards(scenario: &Scenario, run: &CheckedRun) -> Vec<String>
 /// Describes the conditions that may have tested nothing in a run, such as one that counts a misspelt text.
 pub(crate) fn doubt_notes(scenario: &Scenario, run: &CheckedRun) -> Vec<String> {
     let mut notes = Vec::new();
-    for Expectation { claim, text, .. } in scenario.expect.iter().filter(|it| !is_plot(scenario, &it.claim)) {
-        notes.extend(
-            doubts(&run.judge, claim, run.end).iter().map(|doubt| format!("{text} may test nothing: {doubt}")),
-        );
+    for Expectation { claim, text, .. } in scenario.expect.iter().filter(|it| !scenario.is_plot(&it.claim)) {
+        notes
+            .extend(run.judge.doubts(claim, run.end).iter().map(|doubt| format!("{text} may test nothing: {doubt}")));
     }
     notes
 }
@@ -142,13 +137,18 @@ pub fn waiting_faults(scenario: &Scenario, judge: &Judge) -> Vec<String> {
 fn missing_faults(judge: &Judge) -> impl Iterator<Item = (usize, Skip)> {
     // Another correct design may never send the message that one of several faults waits for.
     let is_excused = |skip: Skip| skip == Skip::NoTrigger && judge.history().count(Measure::Faults) > 0;
-    skipped_faults(judge).iter().copied().filter(move |(_, skip)| skip.spares_the_protocol() && !is_excused(*skip))
+    judge
+        .details()
+        .skipped_faults
+        .iter()
+        .copied()
+        .filter(move |(_, skip)| skip.spares_the_protocol() && !is_excused(*skip))
 }
 
 /// Returns a leader without a majority, if the scenario is about elections.
 pub(super) fn unelected(scenario: &Scenario, judge: &Judge) -> Option<UnelectedLeader> {
     let mut claims = scenario.expect.iter().map(|expectation| &expectation.claim);
-    unelected_leader(judge).filter(|_| {
+    judge.unelected_leader().filter(|_| {
         claims.any(|claim| matches!(claim, Claim::Holds(Property::ElectionSafety | Property::RaftSafety)))
     })
 }

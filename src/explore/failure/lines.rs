@@ -1,10 +1,10 @@
 //! Failures as lines of text. The files of sweeps store these lines, so their form stays.
 
 use super::{EndedRun, NoVerdict, RunFailure, RunOutcome, needed_end};
-use pessimist_check::{Later, Ruling, Violation, lack, run_details};
+use pessimist_check::{Later, Ruling, Violation};
 use pessimist_kernel::StopReason;
 use pessimist_node::SimSpan;
-use pessimist_scenario::{CheckedRun, Expectation, Scenario, is_plot};
+use pessimist_scenario::{CheckedRun, Expectation, Scenario};
 
 /// The beginnings of the lines of runs that have no verdict.
 pub(crate) const STOPPED: &str = "STOPPED ";
@@ -26,7 +26,7 @@ impl RunOutcome {
 
 impl NoVerdict {
     fn describe(self, scenario: &Scenario, run: EndedRun<'_>) -> String {
-        let too_short = &run_details(run.judge).too_short;
+        let too_short = &run.judge.hindsight().too_short;
         let until = SimSpan(needed_end(run.judge).unwrap_or(run.end).0);
         match self {
             NoVerdict::NothingToJudge(index) => RunFailure::Unjudged(index).describe(scenario, run),
@@ -79,9 +79,9 @@ impl RunFailure {
                 format!("{word} {text}: {}", verdict.text)
             }
             RunFailure::Unjudged(_) => {
-                let required = scenario.expect.iter().filter(|expectation| !is_plot(scenario, &expectation.claim));
+                let required = scenario.expect.iter().filter(|expectation| !scenario.is_plot(&expectation.claim));
                 let lines = required.filter_map(|expectation| {
-                    let why = lack(run.judge, &expectation.claim, run.end)?;
+                    let why = run.judge.lack(&expectation.claim, run.end)?;
                     Some(Unjudged { claim: &expectation.text, why: &why }.to_string())
                 });
                 lines.collect::<Vec<_>>().join("\n")

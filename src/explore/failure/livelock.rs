@@ -8,10 +8,10 @@
 
 use super::EndedRun;
 use super::too_short::{Repeatable, WATCHED_LENGTH, is_lost_again};
-use pessimist_check::{Claim, Judge, Livelock, Property, can_be_lost, losses_of_goal, run_details};
+use pessimist_check::{Claim, Judge, Livelock, Property, can_be_lost};
 use pessimist_kernel::StopReason;
 use pessimist_node::{SimSpan, SimTime};
-use pessimist_scenario::{CheckedRun, LongerRuns, events_to_go_on, is_maelstrom, is_plot};
+use pessimist_scenario::{CheckedRun, LongerRuns, events_to_go_on};
 
 /// Maximum number of long timers for which a continuation is prolonged, one after the other. Our choice.
 const MOST_WAITS: usize = 4;
@@ -33,7 +33,7 @@ impl Vigilance {
 
     /// Returns the limits of a run's first continuation: its end, and its number of events. All numbers are our choice.
     fn limits(self, run: EndedRun<'_>) -> (SimTime, u32) {
-        let long_timer = run_details(run.judge).old_wait;
+        let long_timer = run.judge.details().old_wait;
         let (length, further_events) = match (self, long_timer) {
             (Vigilance::Thorough, Some(_)) => (1000, 20_000),
             (Vigilance::Thorough, None) => (1000, 5_000),
@@ -57,12 +57,12 @@ impl Repeatable<'_> {
     /// Returns the required goals that the nodes may lose after the end of a run.
     pub(crate) fn goals_in_doubt(&self, run: EndedRun<'_>, vigilance: Vigilance) -> Vec<&Claim> {
         // A schedule has no times, and a node for Maelstrom may run in real time.
-        if run.over != StopReason::Until || self.scenario.plan.schedule.is_some() || is_maelstrom(self.scenario) {
+        if run.over != StopReason::Until || self.scenario.plan.schedule.is_some() || self.scenario.is_maelstrom() {
             return Vec::new();
         }
 
         let claims = self.scenario.expect.iter().map(|expectation| &expectation.claim);
-        let goals = claims.filter(|claim| is_lasting_goal(claim) && !is_plot(self.scenario, claim));
+        let goals = claims.filter(|claim| is_lasting_goal(claim) && !self.scenario.is_plot(claim));
         goals.filter(|claim| vigilance == Vigilance::Thorough || may_be_lost_later(claim, run)).collect()
     }
 
@@ -109,7 +109,7 @@ fn first_losses(
             }
         }
 
-        match run_details(&continued.judge).old_wait {
+        match continued.judge.details().old_wait {
             Some(due) if found.is_empty() && continued.over == StopReason::Until => until = times(due, 2),
             _ => break,
         }
@@ -130,7 +130,7 @@ fn keeps_being_lost(claim: &Claim, run: EndedRun<'_>, watched: &CheckedRun) -> b
 /// Returns whether a run gives a reason to doubt that a goal stays true after its end.
 fn may_be_lost_later(claim: &Claim, run: EndedRun<'_>) -> bool {
     // The run shows nothing about the effect of a timer that has been set for most of its time.
-    let details = run_details(run.judge);
+    let details = run.judge.details();
     if details.old_wait.is_some() {
         return true;
     }
@@ -139,7 +139,7 @@ fn may_be_lost_later(claim: &Claim, run: EndedRun<'_>) -> bool {
         Claim::Eventually { that, .. } => {
             let first_half = Some(SimSpan(run.end.0 / 2));
             let early = Claim::Eventually { that: that.clone(), after: None, within: first_half };
-            let is_settled = losses_of_goal(run.judge, claim).is_empty() && run.judge.verdict(&early, run.end).holds;
+            let is_settled = run.judge.losses_of_goal(claim).is_empty() && run.judge.verdict(&early, run.end).holds;
             !is_settled || !details.pending_repairs.is_empty()
         }
         // Each write makes the replicas differ once, so only further losses are a sign.
@@ -148,7 +148,7 @@ fn may_be_lost_later(claim: &Claim, run: EndedRun<'_>) -> bool {
 }
 
 pub(crate) fn losses_after(judge: &Judge, claim: &Claim, time: SimTime) -> Vec<SimTime> {
-    losses_of_goal(judge, claim).into_iter().filter(|loss| *loss > time).collect()
+    judge.losses_of_goal(claim).into_iter().filter(|loss| *loss > time).collect()
 }
 
 /// Returns the time of the last request, fault or end of a fault.

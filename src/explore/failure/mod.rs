@@ -27,13 +27,10 @@ pub use scorecard::{Conclusion, Scorecard};
 pub use too_short::{NamedClaim, Repeatable, needed_end};
 
 use grounds::unelected;
-use pessimist_check::{
-    Claim, Judge, Miss, Property, Ruling, State, UnelectedLeader, Violation, definition_of, has_failed_function,
-    is_required_by_default, miss,
-};
+use pessimist_check::{Claim, Judge, Miss, Property, Ruling, State, UnelectedLeader, Violation, definition_of};
 use pessimist_kernel::StopReason;
 use pessimist_node::SimTime;
-use pessimist_scenario::{CheckedRun, Failure, RecordedRun, Scenario, is_plot};
+use pessimist_scenario::{CheckedRun, Failure, RecordedRun, Scenario};
 
 /// The way in which a run has failed. If several apply, the first of this list counts.
 #[derive(Clone, Debug)]
@@ -116,7 +113,7 @@ impl Purpose {
 
         let (mut undecided, mut unjudged) = (None, None);
         for (index, expectation) in scenario.expect.iter().enumerate() {
-            if is_plot(scenario, &expectation.claim) {
+            if scenario.is_plot(&expectation.claim) {
                 continue;
             }
             match self.ruling(&expectation.claim, judge, end) {
@@ -168,10 +165,10 @@ impl Purpose {
         }
 
         // An added fault or an early end can prevent the moment for which a claim waits. Only a violation is the protocol's mistake.
-        match miss(judge, claim, end) {
+        match judge.miss(claim, end) {
             None | Some(Miss::Late(_)) => Ruling::Held,
             Some(Miss::Violated(..) | Miss::False(_) | Miss::NotReached(_)) => Ruling::Broken,
-            Some(_) if has_failed_function(judge, claim) => Ruling::Broken,
+            Some(_) if judge.has_failed_function(claim) => Ruling::Broken,
             Some(_) => Ruling::NothingToJudge,
         }
     }
@@ -216,8 +213,8 @@ pub fn unexpected<'a>(scenario: &'a Scenario, judge: &'a Judge) -> impl Iterator
         let expected = scenario
             .expect
             .iter()
-            .any(|expectation| held(&expectation.claim) && !is_plot(scenario, &expectation.claim));
-        expected || (scenario.expect.is_empty() && is_required_by_default(judge, violation.promise))
+            .any(|expectation| held(&expectation.claim) && !scenario.is_plot(&expectation.claim));
+        expected || (scenario.expect.is_empty() && judge.is_required_by_default(violation.promise))
     })
 }
 

@@ -1,8 +1,8 @@
 //! The evidence that conditions need, over many runs. One run may lack a value or never meet a premise, but not all of them.
 
-use pessimist_check::{Claim, needs};
+use pessimist_check::Claim;
 use pessimist_condition::Demand;
-use pessimist_scenario::{CheckedRun, Scenario, is_plot};
+use pessimist_scenario::{CheckedRun, Scenario};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -15,8 +15,8 @@ impl Needs {
     /// Returns the needs of the expectations that a run must meet, as far as `checks` selects them.
     pub fn from_run(scenario: &Scenario, run: &CheckedRun, checks: impl Fn(&Claim) -> bool) -> Needs {
         let mut all = Needs::default();
-        for expectation in scenario.expect.iter().filter(|it| checks(&it.claim) && !is_plot(scenario, &it.claim)) {
-            for need in needs(&run.judge, &expectation.claim, run.end) {
+        for expectation in scenario.expect.iter().filter(|it| checks(&it.claim) && !scenario.is_plot(&it.claim)) {
+            for need in run.judge.needs(&expectation.claim, run.end) {
                 if need.demand != Demand::Remark {
                     all.add(&expectation.text, need.lack, need.is_met);
                 }

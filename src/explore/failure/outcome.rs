@@ -5,12 +5,10 @@
 
 use super::too_short::{NamedClaim, Repeatable, has_had_time};
 use super::{EndedRun, Purpose, RunFailure, Scorecard, Vigilance, guarantees, has_checked_nothing, is_endless};
-use pessimist_check::{Claim, Judge, Later, Ruling, TooShort, run_details, run_details_mut};
+use pessimist_check::{Claim, Judge, Later, Ruling, TooShort};
 use pessimist_kernel::StopReason;
 use pessimist_node::SimTime;
-use pessimist_scenario::{
-    CheckedRun, Expectation, RecordedRun, Scenario, expected_failure, is_changed, is_only_plot, is_plot, lesson,
-};
+use pessimist_scenario::{CheckedRun, Expectation, RecordedRun, Scenario, expected_failure};
 
 /// The result of a run as a whole.
 #[derive(Clone, Debug)]
@@ -75,7 +73,7 @@ impl Repeatable<'_> {
         let UnfinishedRun { judge, over, end } = run.into();
 
         let livelocks = self.livelocks(EndedRun { judge, over, end }, vigilance);
-        run_details_mut(judge).livelocks.extend(livelocks);
+        judge.hindsight_mut().livelocks.extend(livelocks);
 
         // Longer runs cost several times the run, which is too much for a mere note that a long run makes very unlikely.
         let shown: Vec<&NamedClaim> = shown.iter().filter(|(claim, _)| !has_had_time(claim, judge)).collect();
@@ -86,7 +84,7 @@ impl Repeatable<'_> {
             return at_end;
         }
 
-        let expected = self.scenario.expect.iter().filter(|it| !is_plot(self.scenario, &it.claim));
+        let expected = self.scenario.expect.iter().filter(|it| !self.scenario.is_plot(&it.claim));
         let expected = expected.map(|it| (it.claim.clone(), it.text.clone()));
         let guaranteed = guarantees(self.scenario, judge).into_iter().map(|it| (Claim::Holds(it), it.to_string()));
         let mut claims: Vec<NamedClaim> = Vec::new();
@@ -97,8 +95,8 @@ impl Repeatable<'_> {
         }
 
         let sequel = self.sequel(&claims, EndedRun { judge, over, end });
-        let details = run_details_mut(judge);
-        (details.too_short, details.later_notes) = (sequel.too_short, sequel.notes);
+        let hindsight = judge.hindsight_mut();
+        (hindsight.too_short, hindsight.later_notes) = (sequel.too_short, sequel.notes);
         outcome_of(self.scenario, EndedRun { judge, over, end })
     }
 
@@ -119,12 +117,12 @@ pub fn outcome_of<'a>(scenario: &Scenario, run: impl Into<EndedRun<'a>>) -> RunO
     }
 
     // An expected failure has happened by the end of the run, even if a longer run is without it.
-    let details = run_details(judge);
-    let is_too_short = |claim: &Claim| details.too_short_for(claim).is_some();
+    let hindsight = judge.hindsight();
+    let is_too_short = |claim: &Claim| hindsight.too_short_for(claim).is_some();
     let mut is_excused = |claim: &Claim| is_too_short(claim) || opposite(claim).is_some_and(|it| is_too_short(&it));
     let failure = Purpose::Run.failure_unless(scenario, judge, end, &mut is_excused);
 
-    let too_short = details.too_short.iter().enumerate().filter(|(_, found)| leaves_open(scenario, judge, found));
+    let too_short = hindsight.too_short.iter().enumerate().filter(|(_, found)| leaves_open(scenario, judge, found));
     let too_short = too_short.map(|(index, found)| (index, found.later));
     match (failure, too_short.max_by_key(|(_, later)| *later)) {
         (None | Some(RunFailure::Unjudged(_)), Some((index, later))) => {
@@ -144,7 +142,7 @@ fn leaves_open(scenario: &Scenario, judge: &Judge, found: &TooShort) -> bool {
     match found.claim {
         // A box does not say by when its guarantees are met, so it is enough that the longer run meets them.
         Claim::Holds(property) if guarantees(scenario, judge).contains(&property) => found.later != Later::Met,
-        _ => scenario.expect.iter().any(|it| it.claim == found.claim) && !is_plot(scenario, &found.claim),
+        _ => scenario.expect.iter().any(|it| it.claim == found.claim) && !scenario.is_plot(&found.claim),
     }
 }
 
@@ -153,11 +151,11 @@ fn leaves_open(scenario: &Scenario, judge: &Judge, found: &TooShort) -> bool {
 pub fn shown_claims(scenario: &Scenario) -> Vec<NamedClaim> {
     let shown = |Expectation { claim, text, .. }: &Expectation| {
         let wish = match claim {
-            Claim::Holds(_) => is_plot(scenario, claim).then(|| claim.clone()),
+            Claim::Holds(_) => scenario.is_plot(claim).then(|| claim.clone()),
             // The text of a lesson is about a failure that stays.
-            _ if lesson(scenario).is_some() => opposite(claim),
-            _ if is_only_plot(scenario, claim) => None,
-            _ if is_plot(scenario, claim) || is_changed(scenario) => expected_failure(claim),
+            _ if scenario.lesson().is_some() => opposite(claim),
+            _ if scenario.is_only_plot(claim) => None,
+            _ if scenario.is_plot(claim) || scenario.is_changed() => expected_failure(claim),
             // The file of a find expects its failure at its own end, which may be the deadline of a test.
             _ => None,
         };

@@ -7,14 +7,10 @@
 //! Tests and marks do not use this: their end is a deadline.
 
 use super::{EndedRun, Purpose};
-use pessimist_check::{
-    Claim, Judge, Later, Miss, Ruling, State, TooShort, can_be_lost, losses_of_goal, miss, run_details,
-};
+use pessimist_check::{Claim, Judge, Later, Miss, Ruling, State, TooShort, can_be_lost};
 use pessimist_kernel::{Plan, StopReason, Trigger};
 use pessimist_node::{SimSpan, SimTime};
-use pessimist_scenario::{
-    CheckedRun, Expectation, LongerRuns, Runner, Scenario, is_maelstrom, is_plot, is_regression_test, workload_rules,
-};
+use pessimist_scenario::{CheckedRun, Expectation, LongerRuns, Runner, Scenario};
 
 /// Minimum length of a run that shows that a goal stays true, as a multiple of the original run's length. Our choice.
 pub(super) const WATCHED_LENGTH: u64 = 10;
@@ -73,7 +69,7 @@ impl Repeatable<'_> {
                         "if the run goes on, the nodes keep reaching and losing the goal of {name}: that is a livelock"
                     );
                     sequel.notes.extend(matches!(claim, Claim::Eventually { .. }).then_some(note));
-                } else if let Some(due) = run_details(&longest.judge).old_wait {
+                } else if let Some(due) = longest.judge.details().old_wait {
                     // After the wait, the nodes get as much time as the run has had.
                     sequel.too_short.push(too_short(Later::Open, longest, SimTime(due.0.saturating_add(run.end.0))));
                 } else {
@@ -89,7 +85,7 @@ impl Repeatable<'_> {
     ///
     /// The fault or the request that the claim names must still happen, so here the run goes on as its scenario says.
     fn end_for_postponed(self, claim: &Claim, run: EndedRun<'_>) -> Option<SimTime> {
-        let miss_in = |judge: &Judge, end: SimTime| miss(judge, claim, end);
+        let miss_in = |judge: &Judge, end: SimTime| judge.miss(claim, end);
         let times = |factor: u64| rounded_up(SimTime(run.end.0.saturating_mul(factor)));
 
         match self.is_required(claim).then(|| miss_in(run.judge, run.end))?? {
@@ -103,7 +99,7 @@ impl Repeatable<'_> {
     }
 
     fn is_required(self, claim: &Claim) -> bool {
-        self.scenario.expect.iter().any(|it| it.claim == *claim) && !is_plot(self.scenario, claim)
+        self.scenario.expect.iter().any(|it| it.claim == *claim) && !self.scenario.is_plot(claim)
     }
 
     /// Returns the result of a missed claim in a longer run; `None` if the claim stays broken.
@@ -114,7 +110,7 @@ impl Repeatable<'_> {
 
     /// Returns whether the run meets the claims that it was too short for if only its end is later, and its faults and requests go on.
     pub fn needs_only_time(self, judge: &Judge, until: SimTime) -> bool {
-        let claims = || run_details(judge).too_short.iter().map(|found| &found.claim);
+        let claims = || judge.hindsight().too_short.iter().map(|found| &found.claim);
         self.with_later_end(until).is_some_and(|longer| claims().all(|claim| holds(&longer, claim)))
     }
 
@@ -122,7 +118,7 @@ impl Repeatable<'_> {
     fn longer_runs(&self, run: EndedRun<'_>) -> Option<LongerRuns<'_>> {
         // A regression test has a calm end already, and a node for Maelstrom may run in real time.
         let can_go_on =
-            run.over == StopReason::Until && !is_regression_test(self.scenario) && !is_maelstrom(self.scenario);
+            run.over == StopReason::Until && !self.scenario.is_regression_test() && !self.scenario.is_maelstrom();
         can_go_on.then(|| LongerRuns::new(self.runner, &self.scenario.plan, self.seed, run.judge))
     }
 
@@ -175,7 +171,7 @@ fn may_come_true(claim: &Claim, run: EndedRun<'_>) -> bool {
     is_about_progress
         && run.judge.ruling(claim, run.end).0 == Ruling::Broken
         && !matches!(
-            miss(run.judge, claim, run.end),
+            run.judge.miss(claim, run.end),
             Some(Miss::Late(_) | Miss::Failed | Miss::OtherValue | Miss::Livelock)
         )
 }
@@ -185,7 +181,7 @@ pub(super) fn has_had_time(claim: &Claim, judge: &Judge) -> bool {
     let Claim::Holds(property) = claim else { return false };
     let Some(calm_from) = judge.history().now().event.0.checked_sub(SETTLING_EVENTS) else { return false };
 
-    let details = run_details(judge);
+    let details = judge.details();
     if details.old_wait.is_some() || !details.pending_repairs.is_empty() {
         return false;
     }
@@ -197,7 +193,7 @@ pub(super) fn has_had_time(claim: &Claim, judge: &Judge) -> bool {
 
 /// Returns whether a scenario has requests that still repeat at this time.
 pub(super) fn has_load_at(scenario: &Scenario, time: SimTime) -> bool {
-    workload_rules(scenario).any(|rule| match rule.trigger {
+    scenario.workload_rules().any(|rule| match rule.trigger {
         Trigger::Every { until, times, .. } | Trigger::Loop { until, times, .. } => {
             until >= time && times == u32::MAX
         }
@@ -218,7 +214,7 @@ fn awaited_call(claim: &Claim) -> Option<&str> {
 fn first_met<'a>(claim: &Claim, run: EndedRun<'_>, longer: &'a LongerRuns<'_>) -> Option<&'a CheckedRun> {
     let proof = longer.iter().find(|longer| holds(longer, claim) && stays(claim, run, longer))?;
 
-    let last_loss = losses_of_goal(&proof.judge, claim).pop().unwrap_or(SimTime::ZERO);
+    let last_loss = proof.judge.losses_of_goal(claim).pop().unwrap_or(SimTime::ZERO);
     longer.iter().find(|longer| longer.end >= last_loss && holds(longer, claim))
 }
 
@@ -235,7 +231,7 @@ fn stays(claim: &Claim, run: EndedRun<'_>, longer: &CheckedRun) -> bool {
 /// Returns whether the nodes still lose the goal of a claim in the second half of the added time, and have not come to rest.
 pub(super) fn is_lost_again(claim: &Claim, run: EndedRun<'_>, longer: &CheckedRun) -> bool {
     let halfway = SimTime(run.end.0.midpoint(longer.end.0));
-    longer.over != StopReason::Quiet && losses_of_goal(&longer.judge, claim).pop() > Some(halfway)
+    longer.over != StopReason::Quiet && longer.judge.losses_of_goal(claim).pop() > Some(halfway)
 }
 
 /// Describes the violation of a property in a longer run, if it is another one. The first was then only a matter of time.
@@ -261,7 +257,7 @@ pub(super) fn rounded_up(time: SimTime) -> SimTime {
 
 /// Returns the time that a run needs, if it was too short for a claim.
 pub fn needed_end(judge: &Judge) -> Option<SimTime> {
-    run_details(judge).too_short.iter().map(|found| found.until).max()
+    judge.hindsight().too_short.iter().map(|found| found.until).max()
 }
 
 #[cfg(test)]

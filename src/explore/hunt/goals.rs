@@ -5,7 +5,7 @@
 
 use super::GENERATION;
 use super::plan::Plan;
-use pessimist_check::{Miss, miss};
+use pessimist_check::Miss;
 use pessimist_scenario::{Registry, Scenario};
 
 /// The events of a hunt, as a multiple of those that it may repeat after its first [`GENERATION`] runs: our choice.
@@ -53,7 +53,7 @@ impl Goals {
         let Ok(run) = runner.judge(plan.seed) else { return };
         self.events += u64::from(run.events);
 
-        let mut misses = repeated.expect.iter().map(|it| miss(&run.judge, &it.claim, run.end));
+        let mut misses = repeated.expect.iter().map(|it| run.judge.miss(&it.claim, run.end));
         self.unreached.retain_mut(|goal| {
             let miss = misses.next().expect("each goal has a claim");
             // Other misses mean that the run gave no verdict, for example because the goal's function has failed.

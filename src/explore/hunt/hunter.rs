@@ -20,7 +20,7 @@ use crate::failure::{Grounds, Purpose, is_endless, leader_note};
 use crate::first_failure::judge_in_turns;
 use crate::shrink::{Keep, counted_events};
 use crate::sweep::Trouble;
-use pessimist_check::{Claim, Guaranteed, State, TRUE_FROM_START, is_true_from_start};
+use pessimist_check::{Claim, Guaranteed, State, TRUE_FROM_START};
 use pessimist_node::{HandlerFailure, SortedMap};
 use pessimist_scenario::{CheckedRun, Failure, Registry, Runner, Scenario};
 use rand::RngExt;
@@ -137,7 +137,7 @@ fn goals_without_a_verdict(scenario: &Scenario, runner: &dyn Runner, checked: &[
     let run = LazyCell::new(|| runner.judge(scenario.plan.seed).ok());
     let is_true_at_once = |index: &&usize| match &scenario.expect[**index].claim {
         Claim::Eventually { that: State::Meets(goal), after: None, .. } => {
-            run.as_ref().is_some_and(|run| is_true_from_start(&run.judge, goal))
+            run.as_ref().is_some_and(|run| run.judge.is_true_from_start(goal))
         }
         _ => false,
     };
@@ -149,7 +149,7 @@ fn guarantees_to_check(scenario: &Scenario, runner: &dyn Runner, model: &Model) 
     if !scenario.expect.is_empty() || !model.can_become_calm() {
         return Vec::new();
     }
-    Guaranteed::from_contracts(runner.contracts()).of_the_end().map(Claim::Holds).collect()
+    Guaranteed::from_contracts(&runner.protocol().contracts).of_the_end().map(Claim::Holds).collect()
 }
 
 struct Hunter<'a> {
@@ -329,7 +329,7 @@ impl Hunter<'_> {
 
     /// Returns false if the nodes are processes.
     fn can_copy_runs(&self) -> bool {
-        !self.bare_runner.starts_processes()
+        !self.bare_runner.protocol().starts_processes
     }
 
     fn start(&mut self, is_guided: bool) -> Start {

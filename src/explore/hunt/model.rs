@@ -9,7 +9,7 @@ use pessimist_kernel::{
 use pessimist_node::{ClockChange, NodeId, SimSpan, SortedMap};
 use pessimist_scenario::syntax::{Body, Kind, Node};
 use pessimist_scenario::tree::{label, set, value};
-use pessimist_scenario::{Arrival, Delays, Scenario, fault_entries, hunt_limits};
+use pessimist_scenario::{Arrival, Delays, Scenario};
 
 /// The faults for a scenario that has neither `faults` nor `explore`. Messages can be lost too.
 const ALL_KINDS: [&str; 5] = [
@@ -66,7 +66,7 @@ const ANY_MESSAGE: MessagePattern = MessagePattern { kind: None, from: None, to:
 
 impl Model {
     pub fn from_scenario(scenario: &Scenario) -> Model {
-        let limits = hunt_limits(scenario).unwrap_or_default();
+        let limits = scenario.hunt_limits().unwrap_or_default();
         let mut model = Model {
             faults: Vec::new(),
             losses: Vec::new(),
@@ -82,7 +82,7 @@ impl Model {
         };
         model.losses = on_links(&scenario.plan, |link| link.loss_ppm > 0);
         model.duplicates = on_links(&scenario.plan, |link| link.duplicate_ppm > 0);
-        for (index, entry) in fault_entries(scenario).iter().enumerate() {
+        for (index, entry) in scenario.fault_entries().iter().enumerate() {
             model.add_entry(scenario, index, entry);
         }
         model.add_bounds(scenario);
@@ -301,7 +301,7 @@ pub fn is_taken_over(scenario: &Scenario, entry: &Node, rule: &Rule) -> bool {
     let follows = |entry: &Node| value(entry, "do").and_then(followed_label).map(str::to_owned);
     let is_repair_of_node =
         |rule: &Rule| matches!(rule.action, Action::Node(NodeAction::Restart | NodeAction::Resume, _));
-    let mut all = fault_entries(scenario).iter().zip(&scenario.plan.rules);
+    let mut all = scenario.fault_entries().iter().zip(&scenario.plan.rules);
     if follows(entry).is_some() {
         return is_repair_of_node(rule)
             && all.any(|(other, rule)| {

@@ -10,7 +10,7 @@ use pessimist_kernel::{MessageAction, Rule, Trigger};
 use pessimist_node::{Cluster, SimSpan, SimTime, quoted};
 use pessimist_scenario::syntax::{Kind, Node, parse};
 use pessimist_scenario::tree::{append, entries_mut, set, set_kind, set_within};
-use pessimist_scenario::{Arrival, Diagnostic, Expectation, Scenario, fault_entries, is_plot};
+use pessimist_scenario::{Arrival, Diagnostic, Expectation, Scenario};
 use rand::RngExt;
 use rand_chacha::ChaCha8Rng;
 
@@ -149,7 +149,7 @@ impl Plan {
     }
 
     fn end_workload(&self, tree: &mut Node, scenario: &Scenario) {
-        let rules = &scenario.plan.rules[fault_entries(scenario).len()..];
+        let rules = &scenario.plan.rules[scenario.fault_entries().len()..];
         for (entry, rule) in entries_mut(tree, "workload").iter_mut().zip(rules) {
             let stop = self.faults.iter().find_map(|planned| match planned {
                 Planned::Idle(time, entries) if entries.contain(rule) => Some(*time),
@@ -184,7 +184,7 @@ pub fn succeeding_calls(claim: &Claim) -> Option<&str> {
 pub fn with_ending_calls(scenario: &Scenario) -> Scenario {
     let mut changed = scenario.clone();
     for (entry, expectation) in entries_mut(&mut changed.tree, "expect").iter_mut().zip(&mut changed.expect) {
-        let label = succeeding_calls(&expectation.claim).filter(|_| !is_plot(scenario, &expectation.claim));
+        let label = succeeding_calls(&expectation.claim).filter(|_| !scenario.is_plot(&expectation.claim));
         let Some(label) = label else { continue };
         expectation.text = format!("Eventually(that: Done({}), after: End)", quoted(label));
         expectation.claim = scenario.claim(&expectation.text).expect("the label was checked");
@@ -230,7 +230,7 @@ fn add_calm_end(tree: &mut Node, scenario: &Scenario, time: SimTime) {
     for (entry, Expectation { claim, .. }) in entries_mut(tree, "expect").iter_mut().zip(&scenario.expect) {
         if let Claim::Eventually { that: that @ (State::HasLeader | State::Converged), after, .. } = claim
             && *after != Some(Since::RunEnd)
-            && !is_plot(scenario, claim)
+            && !scenario.is_plot(claim)
         {
             *entry = read(&format!("Eventually(that: {that:?}, after: {CALM_LABEL:?})"));
         }
@@ -252,7 +252,7 @@ fn depends_on_times(expectation: &Expectation, scenario: &Scenario) -> bool {
             let is_certain = |rule: &Rule| {
                 !matches!(rule.trigger, Trigger::Every { .. }) || start.is_some() && rule.name() == start
             };
-            let mut faults = fault_entries(scenario).iter().zip(&scenario.plan.rules);
+            let mut faults = scenario.fault_entries().iter().zip(&scenario.plan.rules);
             has_time(text) || faults.any(|(entry, rule)| is_certain(rule) && is_taken_over(scenario, entry, rule))
         }
         _ => false,
@@ -264,7 +264,7 @@ pub fn is_checked(expectation: &Expectation, scenario: &Scenario, model: &Model)
     let purpose = if model.can_become_calm() { Purpose::Hunt } else { Purpose::Unfinished };
     purpose.checks(&expectation.claim)
         && !depends_on_times(expectation, scenario)
-        && !is_plot(scenario, &expectation.claim)
+        && !scenario.is_plot(&expectation.claim)
 }
 
 /// Parses a part of a scenario that the hunt has written itself.

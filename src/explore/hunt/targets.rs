@@ -3,10 +3,10 @@
 
 use super::model::Model;
 use super::plan::Decision;
-use pessimist_check::{Judge, Skip, fault_origins, skipped_faults};
+use pessimist_check::{Judge, Skip};
 use pessimist_kernel::{RuleId, aims_at_role};
 use pessimist_node::SortedMap;
-use pessimist_scenario::{Runner, Scenario, is_regression_test};
+use pessimist_scenario::{Runner, Scenario};
 
 /// The fate of the rules of one run.
 #[derive(Default)]
@@ -17,8 +17,8 @@ pub struct Fates {
 
 impl Fates {
     pub fn from_run(judge: &Judge) -> Self {
-        let caused = fault_origins(judge).iter().map(|origin| origin.rule).collect();
-        Fates { caused, skipped: skipped_faults(judge).to_vec() }
+        let caused = judge.details().fault_origins.iter().map(|origin| origin.rule).collect();
+        Fates { caused, skipped: judge.details().skipped_faults.clone() }
     }
 
     fn skip(&self, rule: RuleId) -> Option<Skip> {
@@ -96,7 +96,7 @@ impl<'a> Targets<'a> {
         }
 
         // A fix may have removed the event for which a fault of its regression test waits.
-        let counts = |skip: &Skip| skip.found_no_node() || !is_regression_test(self.scenario);
+        let counts = |skip: &Skip| skip.found_no_node() || !self.scenario.is_regression_test();
         self.missing.iter().filter_map(|(entry, skip)| Some((*entry, skip.filter(counts)?))).collect()
     }
 

@@ -5,8 +5,8 @@ use super::workload::allows_early_end;
 use pessimist_kernel::search::Network;
 use pessimist_kernel::{Action, Order};
 use pessimist_node::DiskMode;
+use pessimist_scenario::Scenario;
 use pessimist_scenario::tree::value;
-use pessimist_scenario::{Scenario, fault_entries};
 use pessimist_trace::{count_of, listed};
 
 /// Describes what a hunt lets happen in a scenario, in a few sentences.
@@ -19,7 +19,7 @@ pub fn describe_model(scenario: &Scenario) -> Vec<String> {
     let disk = scenario.plan.disk.mode;
     sentences.extend((disk != DiskMode::Loses).then(|| format!("disks have the mode {disk:?}")));
 
-    let entries = fault_entries(scenario).iter().zip(&scenario.plan.rules);
+    let entries = scenario.fault_entries().iter().zip(&scenario.plan.rules);
     let kept =
         entries.filter(|(entry, rule)| is_fault(scenario, &rule.action) && !is_taken_over(scenario, entry, rule));
     let kept: Vec<String> = kept.filter_map(|(entry, _)| Some(value(entry, "do")?.canonical())).collect();

@@ -195,7 +195,7 @@ impl Prover {
 
         let mut parts = Parts::new(model, scenario.plan.cluster.clone(), bounds.clone());
         let reachable = Reachable::new((0..starts).map(|number| parts.start(number)));
-        let (kinds, pools, tried) = (runner.messages(), Pools::default(), Vec::new());
+        let (kinds, pools, tried) = (runner.protocol().messages.clone(), Pools::default(), Vec::new());
         Ok(Prover { parts, reachable, kinds, most_states, most_trials: MOST_TRIALS, pools, tried })
     }
 

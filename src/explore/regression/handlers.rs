@@ -4,7 +4,7 @@
 //! no longer run. That is no failure, because a correct fix can make a handler unnecessary too.
 
 use crate::coverage::IdleHandlers;
-use pessimist_scenario::{Registry, Scenario, called_handlers, stored_handlers};
+use pessimist_scenario::{Registry, Scenario, called_handlers};
 use pessimist_trace::Lines;
 
 /// Returns the handlers that the run of a test calls, up to its panic if it has one.
@@ -17,7 +17,7 @@ pub(super) fn handlers_to_store(registry: &Registry, text: &str) -> Option<Vec<S
 
 /// Names the stored handlers that no longer run. `idle_in_hunt` has those that the test's new hunt has not called, if there was one.
 pub(super) fn idle_note(registry: &Registry, test: &Scenario, idle_in_hunt: Option<&[String]>) -> Option<String> {
-    let mut handlers = stored_handlers(test);
+    let mut handlers = test.stored_handlers();
     handlers.retain(|handler| idle_in_hunt.is_none_or(|idle| idle.contains(handler)));
     if handlers.is_empty() {
         return None;

@@ -14,7 +14,7 @@ use pessimist_scenario::tree::{
     append, entries, entries_mut, label, remove, remove_all, retain, set, set_kind, set_node, set_within, text,
     value, value_mut,
 };
-use pessimist_scenario::{FieldKind, Registry, Scenario, has_stored_model};
+use pessimist_scenario::{FieldKind, Registry, Scenario};
 
 /// Minimum and maximum number of events of a test's hunt. Our choice: some seconds and some minutes in Python.
 const FEWEST_EVENTS: u64 = 100_000;
@@ -62,7 +62,7 @@ pub(super) fn model_to_store(
     found_by: FoundBy,
 ) -> Option<Stored> {
     // A test that is shrunk further keeps its model.
-    if has_stored_model(original) {
+    if original.has_stored_model() {
         return Some(Stored { field: value(&original.tree, "hunt")?.clone(), is_short: false });
     }
 

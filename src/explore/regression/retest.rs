@@ -7,13 +7,10 @@ use super::handlers::idle_note;
 use crate::hunt::{Find, Hunt, Hunted, hunt};
 use crate::sweep::Trouble;
 use crate::{EndedRun, Purpose, RunFailure};
-use pessimist_check::{Judge, run_details, skipped_faults};
+use pessimist_check::Judge;
 use pessimist_kernel::Action;
 use pessimist_scenario::tree::{remove_all, set};
-use pessimist_scenario::{
-    Diagnostic, Failure, Registry, Runner, Scenario, StoredModel, describe_skip, fault_entries, has_stored_model,
-    is_regression_test, stored_model,
-};
+use pessimist_scenario::{Diagnostic, Failure, Registry, Runner, Scenario, StoredModel, describe_skip};
 use pessimist_trace::grouped;
 
 /// The result of a regression test whose stored run does not show the bug.
@@ -39,14 +36,14 @@ pub enum RetestError {
 
 /// Returns whether this is the run of a regression test, and [`retest`] must decide its result.
 pub fn needs_retest<'a>(purpose: Purpose, test: &Scenario, run: impl Into<EndedRun<'a>>) -> bool {
-    if !is_regression_test(test) {
+    if !test.is_regression_test() {
         return false;
     }
 
     match purpose.failure(test, run) {
         None => true,
         // Without the skipped steps, the run may have nothing to judge.
-        Some(RunFailure::Unjudged(_)) => has_stored_model(test),
+        Some(RunFailure::Unjudged(_)) => test.has_stored_model(),
         Some(_) => false,
     }
 }
@@ -59,7 +56,7 @@ pub fn retest(
     run: EndedRun<'_>,
     ask: &(dyn Fn() -> bool + Sync),
 ) -> Result<Retest, RetestError> {
-    let Some(StoredModel { scenario, events }) = stored_model(test).map_err(RetestError::Model)? else {
+    let Some(StoredModel { scenario, events }) = test.stored_model().map_err(RetestError::Model)? else {
         return Ok(without_hunt(registry, test, run, "it stores no fault model in which to hunt again"));
     };
 
@@ -148,12 +145,12 @@ fn without_hunt(registry: &Registry, test: &Scenario, run: EndedRun<'_>, hindran
 
 /// Says how much of a regression test's stored run no longer happens.
 pub fn regression_note(scenario: &Scenario, judge: &Judge) -> Option<String> {
-    if !is_regression_test(scenario) {
+    if !scenario.is_regression_test() {
         return None;
     }
 
     let skipped = Skipped::from_run(scenario, judge);
-    let advice = if has_stored_model(scenario) { "" } else { ". Only a new hunt tries what has replaced them" };
+    let advice = if scenario.has_stored_model() { "" } else { ". Only a new hunt tries what has replaced them" };
     (skipped.count > 0).then(|| format!("this test has skipped a part: {skipped}{advice}"))
 }
 
@@ -168,12 +165,12 @@ struct Skipped {
 impl Skipped {
     fn from_run(test: &Scenario, judge: &Judge) -> Self {
         if let Some(schedule) = &test.plan.schedule {
-            return Skipped { count: run_details(judge).skipped_steps, all: schedule.steps.len(), what: "steps" };
+            return Skipped { count: judge.details().skipped_steps, all: schedule.steps.len(), what: "steps" };
         }
 
-        let rules = &test.plan.rules[..fault_entries(test).len()];
+        let rules = &test.plan.rules[..test.fault_entries().len()];
         let all = rules.iter().filter(|rule| !matches!(rule.action, Action::Mark)).count();
-        Skipped { count: skipped_faults(judge).len(), all, what: "faults" }
+        Skipped { count: judge.details().skipped_faults.len(), all, what: "faults" }
     }
 
     /// More than half is too much, by our choice.

@@ -42,8 +42,13 @@ pub fn shrink(
         Choice::Drop(message) => Some(MessageSelector { nth: 1, ..message.clone() }),
         _ => None,
     });
-    let deadlock =
-        Deadlock { runner, seed, script: runner.script(seed).ok()?, call: call.event, lost: lost.collect() };
+    let deadlock = Deadlock {
+        runner,
+        seed,
+        script: runner.scripts().script(seed).ok()?,
+        call: call.event,
+        lost: lost.collect(),
+    };
     let (cues, _) = deadlock.play(&deadlock.script.cues)?;
     let cues = tries.reduce(cues, |cues| Some(deadlock.play(cues)?.0));
     let (cues, steps) = deadlock.play(&cues)?;
@@ -66,7 +71,7 @@ impl Deadlock<'_> {
     /// Plays some of the cues. If they end in the deadlock, returns those that have happened, and the steps of their schedule.
     fn play(&self, cues: &[Cue]) -> Option<(Vec<Cue>, Vec<ScheduleStep>)> {
         let script = Script { cues: cues.to_vec(), ..self.script };
-        let (run, taken) = self.runner.rehearse(self.seed, &script).ok()?;
+        let (run, taken) = self.runner.scripts().rehearse(self.seed, &script).ok()?;
         let happened = cues.iter().zip(taken).filter_map(|(cue, step)| Some((cue.clone(), step?.0)));
         let (cues, mut steps): (Vec<Cue>, Vec<ScheduleStep>) = happened.unzip();
 
@@ -77,7 +82,7 @@ impl Deadlock<'_> {
 
         // A script has no losses. A lost message is still in flight at its end.
         let mut lost = self.lost.clone();
-        for act in self.runner.openings(self.seed, &script).ok()?.pop()? {
+        for act in self.runner.scripts().openings(self.seed, &script).ok()?.pop()? {
             let Act::Deliver(message, _) = act else { return None };
             let message = MessageSelector { kind: message.kind, from: message.from, to: message.to, nth: 1 };
             lost.swap_remove(lost.iter().position(|other| *other == message)?);

@@ -1,9 +1,7 @@
 //! The failure that a smaller run must show, and how to recognise it in a run.
 
 use super::Goal;
-use pessimist_check::{
-    Claim, Judge, Miss, OperationHistory, Property, Ruling, definition_of, is_momentary, miss, notes_among,
-};
+use pessimist_check::{Claim, Judge, Miss, OperationHistory, Property, Ruling, definition_of};
 use pessimist_node::{EventId, SimTime};
 use pessimist_scenario::{CheckedRun, Failure, RecordedRun, Runner, Scenario};
 use pessimist_trace::Lines;
@@ -69,7 +67,7 @@ impl CountedRun {
 
 /// Returns how many of a run's first events count for its size. Printed notes do not, so a student who adds a print gets the same story.
 pub fn counted_events(runner: &dyn Runner, judge: &Judge, events: u32) -> u32 {
-    if runner.prints_notes() { events - notes_among(judge, events) } else { events }
+    if runner.protocol().prints_notes { events - judge.notes_among(events) } else { events }
 }
 
 impl Sought {
@@ -80,8 +78,8 @@ impl Sought {
         };
         let is_about_the_end = match &subject {
             Subject::Broken(property) if definition_of(*property).is_broken_while_unfinished => true,
-            Subject::Broken(property) => judge.violation(*property).is_some_and(|it| !is_momentary(judge, &it)),
-            Subject::Missed(claim) => !matches!(miss(judge, claim, end), Some(Miss::False(_))),
+            Subject::Broken(property) => judge.violation(*property).is_some_and(|it| !judge.is_momentary(&it)),
+            Subject::Missed(claim) => !matches!(judge.miss(claim, end), Some(Miss::False(_))),
             Subject::Panic(_) => false,
         };
         let anomaly =
@@ -196,7 +194,7 @@ impl Subject {
                 Some((Shape { is_final, miss: None }, Sighting { event: Some(violation.event) }))
             }
             Subject::Missed(claim) => {
-                let miss = miss(judge, claim, end)?;
+                let miss = judge.miss(claim, end)?;
                 let event = if let Miss::False(event) = miss { Some(event) } else { None };
                 Some((Shape { is_final: event.is_some(), miss: Some(discriminant(&miss)) }, Sighting { event }))
             }

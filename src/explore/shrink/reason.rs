@@ -42,9 +42,7 @@ use pessimist_condition::Condition;
 use pessimist_kernel::{Action, CLIENTS, LinkAction, NodeAction, Plan, Rule, Trigger, has_drawn_key};
 use pessimist_node::{DiskMode, Op, SimTime};
 use pessimist_scenario::syntax::{Body, Kind, Node};
-use pessimist_scenario::{
-    Delays, Failure, FieldKind, Registry, Runner, Scenario, can_lose_messages, fault_entries, hunt_limits,
-};
+use pessimist_scenario::{Delays, Failure, FieldKind, Registry, Runner, Scenario};
 
 /// Number of additional seeds with which a scenario is tried without a fault. Our choice: a fault that is rarely
 /// needed is not a cause.
@@ -101,11 +99,11 @@ impl<'a> Reason<'a> {
         keep: &'a Keep,
     ) -> Self {
         let runner = registry.prepare(scenario).ok();
-        let starts_processes = runner.as_ref().is_some_and(|runner| runner.starts_processes());
-        let limits = hunt_limits(scenario).unwrap_or_default();
+        let starts_processes = runner.as_ref().is_some_and(|runner| runner.protocol().starts_processes);
+        let limits = scenario.hunt_limits().unwrap_or_default();
         let is_asynchronous = sought.property().is_some_and(|it| definition_of(it).timing == Timing::OrderOnly);
         let mut reason = Reason {
-            loses: can_lose_messages(scenario),
+            loses: scenario.can_lose_messages(),
             model: None,
             down: limits.down,
             needs_its_setup: is_about_the_setup(&sought, scenario),
@@ -144,7 +142,7 @@ impl<'a> Reason<'a> {
             reason.sought.anomaly = None;
         }
         reason.may_rely_on_time &= !reason.knows_correct();
-        let runner = runner.filter(|_| !fault_entries(scenario).is_empty() || scenario.plan.schedule.is_some());
+        let runner = runner.filter(|_| !scenario.fault_entries().is_empty() || scenario.plan.schedule.is_some());
         reason.model = runner.and_then(|it| FaultModel::from_run(scenario, &*it, keep, reason.may_rely_on_time));
         reason.needs_its_setup &= !reason.knows_correct();
         reason.needs_all_servers &= !reason.knows_correct() && !reason.restarts;
@@ -359,7 +357,7 @@ fn puts(action: &Action) -> bool {
 
 /// Returns the entries of `faults` that do exactly one thing, each with its action.
 fn faults(scenario: &Scenario) -> impl Iterator<Item = (Path, &Action)> {
-    let rules = scenario.plan.rules.iter().take(fault_entries(scenario).len());
+    let rules = scenario.plan.rules.iter().take(scenario.fault_entries().len());
     let all = rules.enumerate().map(|(index, rule)| (vec!["faults".to_owned(), index.to_string()], &rule.action));
     all.filter(|(_, action)| !matches!(action, Action::OneOf(_)))
 }

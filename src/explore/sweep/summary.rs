@@ -2,7 +2,7 @@
 
 use super::Swept;
 use crate::failure::without_expectations;
-use pessimist_scenario::{Runner, Scenario, is_plot};
+use pessimist_scenario::{Runner, Scenario};
 use pessimist_trace::count_of;
 
 impl Swept {
@@ -34,7 +34,7 @@ impl Swept {
 
     /// Says what each seed was checked for. If the scenario expects nothing, the run of `seed` shows which properties apply.
     pub fn checked(&self, (scenario, runner): (&Scenario, &dyn Runner), seed: u64) -> String {
-        let required = scenario.expect.iter().filter(|expectation| !is_plot(scenario, &expectation.claim));
+        let required = scenario.expect.iter().filter(|expectation| !scenario.is_plot(&expectation.claim));
         let texts: Vec<&str> = required.map(|expectation| expectation.text.as_str()).collect();
 
         if !texts.is_empty() {

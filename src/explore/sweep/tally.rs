@@ -3,7 +3,6 @@
 use super::Run;
 use crate::failure::{doubt_notes, leader_note, missed_plot, unmet_guards, waiting_faults};
 use pessimist_check::Skip;
-use pessimist_check::{outcomes, run_details};
 use pessimist_kernel::{NodeSelector, Rule, Trigger};
 use pessimist_node::{SharedSort, SortedMap};
 use pessimist_scenario::{CheckedRun, Scenario, skip_notes};
@@ -48,7 +47,7 @@ impl Notes {
             unelected: leader_note(scenario, &run.judge),
             missed_plot: missed_plot(scenario, run),
             untested: [waiting_faults(scenario, &run.judge), idle, unmet_guards(scenario, run), doubts].concat(),
-            idle_handlers: run_details(&run.judge).idle_handlers.clone(),
+            idle_handlers: run.judge.details().idle_handlers.clone(),
         }
     }
 }
@@ -83,7 +82,7 @@ struct Subject {
 
 pub(super) fn outcomes_of(scenario: &Scenario, run: &CheckedRun) -> Vec<(String, String)> {
     let labels = scenario.plan.rules.iter().filter(|rule| is_one_operation(rule)).filter_map(Rule::name);
-    outcomes(&run.judge, labels.take(MOST_LISTED))
+    run.judge.outcomes(labels.take(MOST_LISTED))
 }
 
 fn is_one_operation(rule: &Rule) -> bool {

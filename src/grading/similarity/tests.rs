@@ -1,8 +1,8 @@
 //! Copies are found, also after changes that are easily made; independent solutions are not.
 
 use super::*;
+use pessimist_course::{Reference, assignments};
 
-const STARTER: &str = include_str!(concat!(env!("OUT_DIR"), "/assignments/gossip/skeleton.rs"));
 const SOLUTION: &str = include_str!("../../../assignments/gossip/rust/solution.rs");
 /// Solutions of the same assignment that keep other data and send other messages.
 const INDEPENDENT: [&str; 2] = [
@@ -25,10 +25,14 @@ fn disguised() -> String {
     [&text[..message], &text[timer..end], &text[message..timer], &text[end..]].concat()
 }
 
+fn starter() -> Vec<SourceText> {
+    file(assignments::find("gossip").unwrap().skeleton)
+}
+
 #[test]
 fn a_disguised_copy_is_found_and_independent_solutions_are_not() {
-    let submissions = [file(INDEPENDENT[0]), file(SOLUTION), file(INDEPENDENT[1]), file(&disguised()), file(STARTER)];
-    let found = compare(&file(STARTER), &References::default(), &submissions);
+    let submissions = [file(INDEPENDENT[0]), file(SOLUTION), file(INDEPENDENT[1]), file(&disguised()), starter()];
+    let found = compare(&starter(), &References::default(), &submissions);
     assert_eq!(found.pairs.iter().map(|pair| pair.submissions).collect::<Vec<_>>(), [[1, 3]], "{found:?}");
     assert!(found.pairs[0].share >= 80, "{found:?}");
     assert!(found.median < 10, "{found:?}");
@@ -47,7 +51,7 @@ fn one_copied_function_is_found() {
     let (start, rest) = INDEPENDENT[0].split_once("    fn on_message").unwrap();
     let (_, end) = rest.split_once("    /// Handles the timer").unwrap();
     let copied = format!("{start}    fn on_message{function}    /// Handles the timer{end}");
-    let given = given_passages(&file(STARTER));
+    let given = given_passages(&starter());
     let (one, other) = (file(&copied), file(SOLUTION));
     let found = common_parts(&[Source::new(&one[0])], &[Source::new(&other[0])], &given);
     let longest = found.iter().max_by_key(|common| common.tokens).unwrap();
@@ -70,14 +74,14 @@ fn invalid_and_empty_submissions_are_compared_with_nobody() {
 #[test]
 fn each_copy_of_the_solution_is_named_and_independent_solutions_are_not() {
     let solution = Reference { sample: None, sources: file(SOLUTION) };
-    let references = References { skeletons: file(STARTER), all: vec![solution] };
-    let mut submissions = vec![file(INDEPENDENT[0]), file(INDEPENDENT[1]), file(STARTER), Vec::new()];
-    let pairs = compare(&file(STARTER), &references, &submissions);
-    assert_eq!(pairs, compare(&file(STARTER), &References::default(), &submissions));
+    let references = References { skeletons: starter(), all: vec![solution] };
+    let mut submissions = vec![file(INDEPENDENT[0]), file(INDEPENDENT[1]), starter(), Vec::new()];
+    let pairs = compare(&starter(), &references, &submissions);
+    assert_eq!(pairs, compare(&starter(), &References::default(), &submissions));
 
     // These are more copies than the list has pairs.
     submissions.extend(vec![file(&disguised()); PAIRS + 1]);
-    let found = compare(&file(STARTER), &references, &submissions);
+    let found = compare(&starter(), &references, &submissions);
     let named: Vec<usize> = found.resemblances.iter().map(|it| it.submission).collect();
     assert_eq!(named, Vec::from_iter(4..submissions.len()));
 

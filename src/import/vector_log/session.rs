@@ -2,8 +2,7 @@
 //! messages.
 
 use super::{ForeignLog, LogMistake};
-use pessimist_explain::{CausalStep, why};
-use pessimist_kernel::{RuleId, StopReason};
+use pessimist_kernel::StopReason;
 use pessimist_node::{Badge, EventId, NodeId, SimTime};
 use pessimist_scenario::{Moment, NodePicture, Picture, Session, Work};
 use pessimist_trace::{Change, Trace, Tree};
@@ -44,10 +43,6 @@ impl Session for LogSession {
         &[]
     }
 
-    fn applied(&self, _: RuleId) -> u32 {
-        0
-    }
-
     fn picture(&mut self, _: EventId) -> Picture {
         let node = |_| NodePicture {
             badge: Some(Badge::role("unknown")),
@@ -69,10 +64,6 @@ impl Session for LogSession {
 
     fn message(&mut self, _: EventId) -> Option<Tree> {
         None
-    }
-
-    fn why(&mut self, event: EventId) -> Vec<CausalStep> {
-        why(&self.0, event, &mut ())
     }
 
     fn fork(&self, _: &Arc<Work>) -> Option<Box<dyn Session>> {

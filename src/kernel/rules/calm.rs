@@ -1,17 +1,17 @@
 //! Lets a run go on after its planned end, without new faults and requests. Faults that have a duration still end, and repairs still happen.
 //!
-//! [`begin_calm_end`] does the same from any step of a run, and also changes the timing.
+//! [`World::begin_calm_end`] does the same from any step of a run, and also changes the timing.
 //!
 //! # Continuing a run
 //!
-//! A run that misses a goal may only need more time. Five parts of the code ask that, each with its own continuation. Use one of these,
-//! and add no further one.
+//! A run that misses a goal may only need more time. Six parts of the code ask that, each with its own continuation. Each has
+//! its own random draws, on which stored regression tests and finds rely, so they cannot be merged. Use one of these, and add no further one.
 //!
 //! 1. [`running_on`] continues from the planned end. No fault or request begins, faults with a duration end on time, and loss by chance
 //!    goes on. Through `LongerRuns`, it decides the outcome of a run that may be too short, and serves the search for its needed faults.
 //! 2. `Repeatable::with_later_end` (`src/explore/failure/too_short.rs`) continues from the planned end. Faults and requests come as the
 //!    scenario says, and loss by chance goes on. It gives the row `time` of a failed test, and the outcome of a planned overload.
-//! 3. [`begin_calm_end`] continues from any step. No fault begins, those with a duration end at once, and loss by chance stops. Requests
+//! 3. [`World::begin_calm_end`] continues from any step. No fault begins, those with a duration end at once, and loss by chance stops. Requests
 //!    go on or stop, as the [`CalmSettings`] say. It serves the search for the critical step, and for a livelock that meets its goal at
 //!    the end (`src/explore/failure/livelock.rs`).
 //! 4. `Planned::Calm` (`src/explore/hunt/plan.rs`) continues from the end of a walk, after a cheap rest (`calm_ends.rs` beside it). No
@@ -19,6 +19,8 @@
 //!    scenario's own runs. It serves hunts, and the regression tests that they write.
 //! 5. A [lenient schedule](crate::schedule::lenient) continues from its last step. No fault or request begins, nodes that are down stay
 //!    down, and nothing is lost by chance. It serves regression tests with a schedule.
+//! 6. [`World::come_to_rest`] continues from the last step of a script. No fault or request begins, nodes that are down restart, and messages
+//!    arrive at once. It serves `shrink`, which must not keep a run whose failure the protocol would still repair.
 
 use super::actions::breaks;
 use crate::environment::{ControlAction, Environment};
@@ -56,30 +58,32 @@ pub fn running_on(plan: &Plan, until: SimTime) -> Plan {
     Plan { until, calm_from: Some(SimTime(plan.until.0 + 1)), ..plan.clone() }
 }
 
-/// Lets a run go on with a calm end. The run must not have a schedule.
-pub fn begin_calm_end<N: Node>(world: &mut World<N>, end: CalmSettings) {
-    let World { environment, queue, held, .. } = world;
-    environment.calm_down(end);
+impl<N: Node> World<N> {
+    /// Lets a run go on with a calm end. The run must not have a schedule.
+    pub fn begin_calm_end(&mut self, end: CalmSettings) {
+        let World { environment, queue, held, .. } = self;
+        environment.calm_down(end);
 
-    // All messages in flight get new times, so their old ones must not hold back others on a link that keeps order.
-    environment.links.change_all(|link| link.last_arrival = SimTime::ZERO);
-    for envelope in held {
-        (envelope.lost, envelope.due) = (false, environment.now);
-    }
+        // All messages in flight get new times, so their old ones must not hold back others on a link that keeps order.
+        environment.links.change_all(|link| link.last_arrival = SimTime::ZERO);
+        for envelope in held {
+            (envelope.lost, envelope.due) = (false, environment.now);
+        }
 
-    let jobs: Vec<_> = std::iter::from_fn(|| queue.pop()).collect();
-    let mut position = 0;
-    for (due, job) in jobs {
-        match job {
-            Job::Deliver(mut envelope) if envelope.from != envelope.to && !envelope.is_overdue => {
-                let link = environment.wiring.index(envelope.from, envelope.to);
-                let delay = environment.calm_delay(end, link, position);
-                position += 1;
+        let jobs: Vec<_> = std::iter::from_fn(|| queue.pop()).collect();
+        let mut position = 0;
+        for (due, job) in jobs {
+            match job {
+                Job::Deliver(mut envelope) if envelope.from != envelope.to && !envelope.is_overdue => {
+                    let link = environment.wiring.index(envelope.from, envelope.to);
+                    let delay = environment.calm_delay(end, link, position);
+                    position += 1;
 
-                (envelope.lost, envelope.due) = (false, environment.arrival(link, delay));
-                queue.add(envelope.due, Job::Deliver(envelope));
+                    (envelope.lost, envelope.due) = (false, environment.arrival(link, delay));
+                    queue.add(envelope.due, Job::Deliver(envelope));
+                }
+                other => queue.push(due, other),
             }
-            other => queue.push(due, other),
         }
     }
 }

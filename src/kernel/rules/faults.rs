@@ -34,17 +34,17 @@ pub struct Ending {
     fault: Fault,
 }
 
-/// Returns what has become of a rule so far.
-pub fn rule_state<N: Node>(world: &World<N>, rule: RuleId) -> RuleState {
-    world.environment.rules[rule]
-}
-
-/// Returns the faults that rules have caused so far, and their ends, in the order of the run.
-pub fn occurrences<N: Node>(world: &World<N>) -> impl Iterator<Item = Occurrence> {
-    world.environment.occurrences.iter().copied()
-}
-
 impl<N: Node> World<N> {
+    /// Returns what has become of a rule so far.
+    pub fn rule_state(&self, rule: RuleId) -> RuleState {
+        self.environment.rules[rule]
+    }
+
+    /// Returns the faults that rules have caused so far, and their ends, in the order of the run.
+    pub fn occurrences(&self) -> impl Iterator<Item = Occurrence> {
+        self.environment.occurrences.iter().copied()
+    }
+
     /// Applies a rule: clients receive operations, people are asked a question, or a fault happens.
     pub(crate) fn apply_rule<S: Sink<N>>(&mut self, firing: Firing, sink: &mut S) {
         if self.environment.is_silenced(firing.rule) {

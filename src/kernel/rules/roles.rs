@@ -14,9 +14,11 @@ pub fn aims_at_role(action: &Action) -> bool {
     !roles(action).is_empty()
 }
 
-/// Returns whether the fault of a rule is due, and waits for a leader.
-pub fn waits_for_role<N: Node>(world: &World<N>, rule: RuleId) -> bool {
-    world.environment.waiting_for_role.iter().any(|firing| firing.rule == rule)
+impl<N: Node> World<N> {
+    /// Returns whether the fault of a rule is due, and waits for a leader.
+    pub fn waits_for_role(&self, rule: RuleId) -> bool {
+        self.environment.waiting_for_role.iter().any(|firing| firing.rule == rule)
+    }
 }
 
 fn roles(action: &Action) -> Vec<&NodeSelector> {

@@ -20,30 +20,32 @@ impl Footprint {
     }
 }
 
-/// Replays cues as [`World::rehearse`] does, and returns the footprint of each.
-pub fn footprints<N: Node>(world: &mut World<N>, cues: &[Cue]) -> Vec<Footprint> {
-    let mut listener = Listener { sent: SortedSet::new(), news: Vec::new() };
-    let mut states = vec![[0; 2]; cues.len()];
-    // The number of events before each cue, and after the last one.
-    let mut starts = Vec::new();
-    world.rehearse(cues, &mut (&mut listener as &mut dyn Sink<N>), &mut |world| {
-        let next = starts.len();
-        let state_of = |cue: &Cue| digest(&world.node(cue.act.node()));
-        if let Some(last) = next.checked_sub(1) {
-            states[last][1] = state_of(&cues[last]);
-        }
-        if let Some(cue) = cues.get(next) {
-            states[next][0] = state_of(cue);
-        }
-        starts.push(world.events());
-    });
+impl<N: Node> World<N> {
+    /// Replays cues as [`World::rehearse`] does, and returns the footprint of each.
+    pub fn footprints(&mut self, cues: &[Cue]) -> Vec<Footprint> {
+        let mut listener = Listener { sent: SortedSet::new(), news: Vec::new() };
+        let mut states = vec![[0; 2]; cues.len()];
+        // The number of events before each cue, and after the last one.
+        let mut starts = Vec::new();
+        self.rehearse(cues, &mut (&mut listener as &mut dyn Sink<N>), &mut |world| {
+            let next = starts.len();
+            let state_of = |cue: &Cue| digest(&world.node(cue.act.node()));
+            if let Some(last) = next.checked_sub(1) {
+                states[last][1] = state_of(&cues[last]);
+            }
+            if let Some(cue) = cues.get(next) {
+                states[next][0] = state_of(cue);
+            }
+            starts.push(world.events());
+        });
 
-    let news_before = |events: u32| listener.news.partition_point(|(id, _)| id.0 < events);
-    let footprint = |(states, events): ([u64; 2], &[u32])| {
-        let news = &listener.news[news_before(events[0])..news_before(events[1])];
-        Footprint { states, news: news.iter().map(|(_, print)| *print).collect() }
-    };
-    states.into_iter().zip(starts.windows(2)).map(footprint).collect()
+        let news_before = |events: u32| listener.news.partition_point(|(id, _)| id.0 < events);
+        let footprint = |(states, events): ([u64; 2], &[u32])| {
+            let news = &listener.news[news_before(events[0])..news_before(events[1])];
+            Footprint { states, news: news.iter().map(|(_, print)| *print).collect() }
+        };
+        states.into_iter().zip(starts.windows(2)).map(footprint).collect()
+    }
 }
 
 /// An observer that records facts, and messages that are sent for the first time.

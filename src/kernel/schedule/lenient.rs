@@ -19,12 +19,12 @@ pub struct CalmProgress {
     ticks: u32,
 }
 
-/// Returns the number of steps of a lenient schedule that could not happen.
-pub fn skipped_steps<N: Node>(world: &World<N>) -> usize {
-    world.progress.skipped
-}
-
 impl<N: Node> World<N> {
+    /// Returns the number of steps of a lenient schedule that could not happen.
+    pub fn skipped_steps(&self) -> usize {
+        self.progress.skipped
+    }
+
     pub(super) fn step_leniently<S: Sink<N>>(&mut self, schedule: &Schedule, sink: &mut S) -> Option<StopReason> {
         while let Some(step) = schedule.steps.get(self.progress.next) {
             if let Some(earlier) = self.overtaken_by(&step.choice) {

@@ -25,7 +25,7 @@ pub fn own_lines(session: &mut dyn Session, events: &[EventId]) -> Vec<String> {
         shown.extend(causes.filter(|id| trace.record(*id).kind() == EventKind::Send).take(MESSAGES));
     }
     let line = |event: EventId| {
-        let located = session.locate(event)?;
+        let located = session.simulation(event)?.locate(event)?;
         let place = located.made_at().first()?.to_string();
         Some(format!("  {:<6} {place:<20} {}", event.to_string(), event_text(session.trace(), event)))
     };
@@ -73,7 +73,7 @@ pub fn standstill(session: &mut dyn Session) -> Vec<String> {
     let mut lines = Vec::from_iter((!names.is_empty()).then(|| format!("MISSED  by {}", listed(&names))));
     let mut leader = None;
     for node in cluster.ids() {
-        let Some(inside) = session.inside(last, node) else { continue };
+        let Some(inside) = session.simulation(last).and_then(|it| it.inside(last, node)) else { continue };
         let mut parts = vec![format!("{} in term {}", inside.badge.role, inside.badge.term.unwrap_or(0))];
         parts.extend(inside.log.iter().map(|log| format!("log up to {}", log.last)));
         let snapshot = inside.log.as_ref().map(|log| log.snapshot).filter(|index| *index > 0);
@@ -108,7 +108,10 @@ fn last_messages(session: &mut dyn Session, node: NodeId) -> Vec<String> {
     let request = sends.iter().copied().find(|id| *id < last && trace.peer(*id) == trace.node(last));
     let mut lines = vec![format!("The last RPC from or to {name}:")];
     for event in request.into_iter().chain([last]) {
-        let place = session.locate(event).and_then(|it| Some(format!(" ({})", it.made_at().first()?)));
+        let place = session
+            .simulation(event)
+            .and_then(|it| it.locate(event))
+            .and_then(|it| Some(format!(" ({})", it.made_at().first()?)));
         lines.push(format!("  {event}  {}{}", event_text(session.trace(), event), place.unwrap_or_default()));
         let content = session.message(event).map(|content| format!("    {}", short_fields_first(content)));
         lines.extend(content.map(|text| cut(&text, 2 * COLUMNS, "..")));

@@ -21,7 +21,7 @@ pub fn lost_entries(session: &mut dyn Session, until: EventId, index: Option<u64
 
     for step in steps {
         let Some(node) = session.trace().node(step) else { continue };
-        let Some(inside) = session.inside(step, node) else { continue };
+        let Some(inside) = session.simulation(step).and_then(|it| it.inside(step, node)) else { continue };
         let Some(log) = inside.log else { continue };
         let Some(before) = logs[node.index()].replace(log.clone()) else { continue };
         let Some(lost) = lost_indexes(&before, &log) else { continue };

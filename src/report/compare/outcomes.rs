@@ -4,13 +4,13 @@
 use super::Named;
 use crate::story::verdicts::{affirmed, condition_words};
 use pessimist_check::measures::{Figure, Reading, Summary};
-use pessimist_check::{Claim, Later, Property, Ruling, condition_of, skipped_faults};
+use pessimist_check::{Claim, Later, Property, Ruling, condition_of};
 use pessimist_explore::{
     NamedClaim, NoVerdict, Repeatable, RunOutcome, Vigilance, broken_guarantees, cut_off, needed_end, shown_claims,
     unexpected,
 };
 use pessimist_node::{SimTime, SortedSet};
-use pessimist_scenario::{CheckedRun, Scenario, describe_skip, expected_failure, is_plot};
+use pessimist_scenario::{CheckedRun, Scenario, describe_skip, expected_failure};
 use pessimist_trace::cut;
 use std::sync::LazyLock;
 
@@ -91,7 +91,7 @@ impl Checks {
                     checks.properties.extend(property.parts().iter().copied());
                 } else if let Some(wish) = expected_failure(claim) {
                     checks.add_row(index, &wish, claim_words(scenario, &wish, &expectation.text));
-                } else if !is_plot(scenario, claim) {
+                } else if !scenario.is_plot(claim) {
                     checks.add_row(index, claim, claim_words(scenario, claim, &expectation.text));
                 }
             }
@@ -131,7 +131,7 @@ impl Checks {
 
         let needed_end = needed_end(judge).max(cut_off(scenario, &*run).map(|cut| cut.until));
         let missed_faults =
-            skipped_faults(judge).iter().map(|&(rule, skip)| (rule, describe_skip(scenario, rule, skip)));
+            judge.details().skipped_faults.iter().map(|&(rule, skip)| (rule, describe_skip(scenario, rule, skip)));
         Checked { outcome, properties, expectations, needed_end, missed_faults: missed_faults.collect() }
     }
 

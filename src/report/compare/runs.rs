@@ -6,7 +6,7 @@ use pessimist_check::measures::{Figure, OF_CLUSTER, Reading, Summary, summaries}
 use pessimist_check::{Measure, Measures};
 use pessimist_kernel::StopReason;
 use pessimist_node::SimTime;
-use pessimist_scenario::{CheckedRun, Scenario, own_measures};
+use pessimist_scenario::{CheckedRun, Scenario};
 use pessimist_trace::count_of;
 
 /// The results of one run.
@@ -32,8 +32,8 @@ impl RunResults {
             measures,
             has_terms: run.judge.history().count(Measure::Terms) > 0,
             cluster: OF_CLUSTER.iter().map(|figure| (figure.read)(&run.judge, end)).collect(),
-            own: own_measures(scenario).iter().map(|measure| measure.read(&run.judge, end)).collect(),
-            doubts: own_measures(scenario).iter().map(|measure| measure.doubt(&run.judge, end)).collect(),
+            own: scenario.own_measures().iter().map(|measure| measure.read(&run.judge, end)).collect(),
+            doubts: scenario.own_measures().iter().map(|measure| measure.doubt(&run.judge, end)).collect(),
         }
     }
 }
@@ -46,7 +46,7 @@ pub fn end_of_waits(scenario: &Scenario, over: StopReason, end: SimTime) -> SimT
 /// Returns a figure for each measure that one of the scenarios defines. Its texts stay until the process ends, like constants.
 pub fn own_figures(scenarios: &[Named]) -> Vec<&'static Figure> {
     let mut figures: Vec<&'static Figure> = Vec::new();
-    for measure in scenarios.iter().flat_map(|(_, scenario)| own_measures(scenario)) {
+    for measure in scenarios.iter().flat_map(|(_, scenario)| scenario.own_measures()) {
         let name = measure.name_with_unit('_');
         if figures.iter().all(|figure| figure.name != name) {
             figures.push(Box::leak(Box::new(Figure::number(name.leak(), measure.name_with_unit(' ').leak()))));
@@ -58,7 +58,7 @@ pub fn own_figures(scenarios: &[Named]) -> Vec<&'static Figure> {
 /// Returns the rows of a scenario's runs: first its `own` figures, which replace ours of the same name.
 pub fn rows(scenario: &Scenario, runs: &[RunResults], own: &[&'static Figure], has_leaders: bool) -> Vec<Summary> {
     let own_row = |figure: &&'static Figure| {
-        let index = own_measures(scenario).iter().position(|measure| measure.name_with_unit('_') == figure.name);
+        let index = scenario.own_measures().iter().position(|measure| measure.name_with_unit('_') == figure.name);
         figure.summary(runs.iter().map(|run| run.own[index?].as_ref().ok().copied()).collect())
     };
     let of_cluster = OF_CLUSTER.iter().enumerate().map(|(index, it)| {
@@ -83,14 +83,14 @@ pub fn notes(scenario: &Scenario, runs: &[RunResults]) -> Vec<String> {
         let missed = runs.iter().flat_map(|run| &run.checked.missed_faults);
         missed.filter(|(other, _)| *other == rule).map(|(_, text)| text.clone()).collect()
     };
-    let of_measure = own_measures(scenario).iter().enumerate().map(|(index, measure)| {
+    let of_measure = scenario.own_measures().iter().enumerate().map(|(index, measure)| {
         let reasons = runs.iter().filter_map(|run| run.own[index].as_ref().err());
         reasons.map(|why| format!("{} has no value: {why}", measure.name)).collect()
     });
 
     let mut notes: Vec<String> =
         (0..scenario.plan.rules.len()).map(of_fault).chain(of_measure).filter_map(sentence).collect();
-    for (index, measure) in own_measures(scenario).iter().enumerate() {
+    for (index, measure) in scenario.own_measures().iter().enumerate() {
         let doubt = runs[0].doubts[index].as_ref().filter(|_| runs.iter().all(|run| run.doubts[index].is_some()));
         notes.extend(doubt.map(|doubt| format!("{} may measure nothing: {doubt}.", measure.name)));
     }

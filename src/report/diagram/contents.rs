@@ -38,7 +38,9 @@ impl Contents {
             }
             self.changes.extend(excerpt.changes);
 
-            let rules = session.rules_in(start..end, &|_, usage| usage != RuleUse::Routine, usize::MAX);
+            let rules = session
+                .whole_simulation()
+                .map_or(Vec::new(), |it| it.rules_in(start..end, &|_, usage| usage != RuleUse::Routine, usize::MAX));
             let steps = rules.chunk_by(|one, next| one.step == next.step);
             self.rules.extend(steps.filter_map(main_rule).map(|rule| (rule.step, rule.clone())));
         }

@@ -20,7 +20,7 @@ use crate::story::verdicts::lesson;
 use pessimist_check::{Ruling, Verdict};
 use pessimist_explain::{Chart, ChartRequest, History, RunIndex, Scene, Story, is_repair, sorted_distinct};
 use pessimist_node::{EventId, SimTime};
-use pessimist_scenario::{Layer, RecordedRun, Scenario, Session, Shown, shown};
+use pessimist_scenario::{Layer, RecordedRun, Scenario, Session, Shown};
 use pessimist_trace::{EventKind, MOST_DRAWN, Trace, count_of, event_text};
 use std::iter::successors;
 use std::ops::Range;
@@ -46,7 +46,7 @@ pub struct Drawing<'a> {
 
 /// Returns the events of a scenario's `Window`, if it has one and something happens in it.
 pub fn window(scenario: &Scenario, trace: &Trace) -> Option<Range<u32>> {
-    let (from, until) = shown(scenario).iter().find_map(|shown| match shown {
+    let (from, until) = scenario.shown().iter().find_map(|shown| match shown {
         Shown::Window(from, until) => Some((from.0, until.value.0)),
         _ => None,
     })?;
@@ -91,7 +91,7 @@ impl<'a> Drawing<'a> {
 
     /// Chooses the event that the scenario's `History` names, or notes that the run has none with this name.
     fn shade_history(&mut self, scenario: &Scenario) {
-        for shown in shown(scenario) {
+        for shown in scenario.shown() {
             if let Shown::History(name) = shown
                 && !self.conventions.names.shade(name)
             {
@@ -140,7 +140,7 @@ impl<'a> Drawing<'a> {
 
         if self
             .scenario
-            .is_some_and(|scenario| shown(scenario).iter().any(|shown| matches!(shown, Shown::Window(..))))
+            .is_some_and(|scenario| scenario.shown().iter().any(|shown| matches!(shown, Shown::Window(..))))
         {
             self.frame.omission += "show: nothing happens in its Window. ";
         }
@@ -173,7 +173,7 @@ impl<'a> Drawing<'a> {
 
     /// Returns whether the scenario's `show` has a `Timeline`.
     pub fn asks_for_timeline(&self) -> bool {
-        self.scenario.map_or(&[][..], shown).iter().any(|shown| matches!(shown, Shown::Timeline(_)))
+        self.scenario.map_or(&[][..], Scenario::shown).iter().any(|shown| matches!(shown, Shown::Timeline(_)))
     }
 
     /// Draws the scenario's window as a timeline, or else the whole run.

@@ -2,10 +2,10 @@
 
 use super::notes::change_words;
 use crate::story::verdicts::{affirmed, condition_words, is_allowed, shown_violations};
-use pessimist_check::{Claim, Judge, Ruling, Verdict, Violation, is_momentary};
+use pessimist_check::{Claim, Judge, Ruling, Verdict, Violation};
 use pessimist_explain::names_field;
 use pessimist_node::{EventId, NodeId, SharedSort, SortedMap};
-use pessimist_scenario::{ChangeForm, Scenario, Session, is_changed, is_only_plot, is_plot};
+use pessimist_scenario::{ChangeForm, Scenario, Session};
 use pessimist_trace::Trace;
 
 /// Number of events before a false condition among which the changes of its fields are sought. Our choice.
@@ -77,12 +77,12 @@ pub fn failures(
         let is_false = *ruling == if is_negated { Ruling::Held } else { Ruling::Broken };
         match (affirmed(&verdict.claim), verdict.event) {
             (Claim::Holds(_) | Claim::Violated(_), _) => {}
-            _ if !verdict.holds && is_only_plot(scenario, &verdict.claim) => {}
+            _ if !verdict.holds && scenario.is_only_plot(&verdict.claim) => {}
             (Claim::Always(condition), Some(at)) if is_false => {
                 all.push(false_condition(session, &condition.that, verdict, at));
             }
             // The plot and the expected failures describe the run without changes by hand.
-            _ if is_changed(scenario) && (verdict.holds || is_plot(scenario, &verdict.claim)) => {}
+            _ if scenario.is_changed() && (verdict.holds || scenario.is_plot(&verdict.claim)) => {}
             (Claim::Always(_) | Claim::Eventually { .. }, _) => all.extend(is_false.then(|| missed(verdict))),
             _ => all.extend((*ruling == Ruling::Broken).then(|| missed(verdict))),
         }
@@ -106,7 +106,7 @@ fn violated(scenario: &Scenario, judge: &Judge, trace: &Trace, violation: &Viola
     let recorded = events.filter(|event| trace.get(*event).is_some());
     Failure {
         event: Some(violation.event),
-        is_momentary: is_momentary(judge, violation),
+        is_momentary: judge.is_momentary(violation),
         kind,
         text,
         blamed: recorded.map(|event| (event, None)).collect(),

@@ -12,7 +12,7 @@ use crate::story::verdicts::{as_happened, is_promise};
 use pessimist_check::{Claim, Ruling, Verdict, condition_of};
 use pessimist_explore::diff::History;
 use pessimist_node::{EventId, SimTime};
-use pessimist_scenario::{Expectation, RecordedRun, Scenario, is_only_plot};
+use pessimist_scenario::{Expectation, RecordedRun, Scenario};
 use pessimist_trace::{EventKind, cut, event_text};
 use std::sync::Arc;
 
@@ -91,7 +91,7 @@ impl<'a> ComparedRun<'a> {
                 .zip(rulings)
                 // The source of a plot's condition means nothing to a reader.
                 .filter(|(expected, _)| {
-                    !is_only_plot(scenario, &expected.claim) || condition_of(&expected.claim).is_none()
+                    !scenario.is_only_plot(&expected.claim) || condition_of(&expected.claim).is_none()
                 })
                 .map(|(it, result)| ClaimVerdict::new(opened, it, result))
                 .collect(),
@@ -114,7 +114,7 @@ impl<'a> ComparedRun<'a> {
             if trace.record(id).kind() != EventKind::Boot {
                 return Some(session.message(id)?.to_string());
             }
-            Some(match session.disk_phrases(id, trace.node(id)?)[..] {
+            Some(match session.simulation(id)?.disk_phrases(id, trace.node(id)?)[..] {
                 [] => "from its disk: nothing".to_owned(),
                 ref phrases => format!("from its disk: {}", phrases.join("; ")),
             })

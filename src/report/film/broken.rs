@@ -3,7 +3,7 @@
 use super::micros;
 use super::pace::Pace;
 use crate::story::verdicts::{is_allowed, shown_violations};
-use pessimist_check::{Violation, is_momentary};
+use pessimist_check::Violation;
 use pessimist_explain::Breach;
 use pessimist_node::{EventId, SimTime};
 use pessimist_scenario::{RecordedRun, Scenario};
@@ -80,5 +80,5 @@ fn promised(scenario: &Scenario, opened: &RecordedRun) -> Vec<Violation> {
 }
 
 fn shown_at(opened: &RecordedRun, violation: &Violation) -> SimTime {
-    if is_momentary(&opened.judge, violation) { violation.time } else { opened.session.end() }
+    if opened.judge.is_momentary(violation) { violation.time } else { opened.session.end() }
 }

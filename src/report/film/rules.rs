@@ -18,7 +18,9 @@ pub fn rules(session: &dyn Session, pace: &Pace, texts: &mut Texts) -> Vec<FilmR
     let trace = session.trace();
     let mut rules = Vec::new();
     for events in slow_events(trace, pace) {
-        let found = session.rules_in(events, &|_, _| true, MOST_RULES.saturating_sub(rules.len()));
+        let found = session
+            .whole_simulation()
+            .map_or(Vec::new(), |it| it.rules_in(events, &|_, _| true, MOST_RULES.saturating_sub(rules.len())));
         for (index, applied) in found.iter().enumerate() {
             if !is_overtaken(trace, applied, &found[index + 1..]) {
                 rules.extend(film_rule(trace, applied, texts));

@@ -35,7 +35,7 @@ impl Inboxes {
     pub fn read(&self, session: &mut dyn Session, history: &History, at: EventId, node: NodeId) -> Option<Gauge> {
         self.slow_from[node.index()].filter(|from| *from <= at)?;
         // A session that does not know the state of a node does not know its inbox either.
-        session.inside(at, node)?;
+        session.simulation(at)?.inside(at, node)?;
         let messages = session.picture(at).messages;
         let waiting = messages.iter().filter(|message| message.to == node && message.due.is_none());
         let amount = waiting.filter(|message| !is_held(session.trace(), history, at, message)).count() as u64;

@@ -33,7 +33,7 @@ use inboxes::Inboxes;
 use pessimist_explain::{History, Transition};
 use pessimist_kernel::{CLIENTS, StopReason};
 use pessimist_node::{EventId, Fault, NodeId, SimSpan, SimTime};
-use pessimist_scenario::{Scenario, Session, Shown, shown};
+use pessimist_scenario::{Scenario, Session, Shown};
 use pessimist_trace::Trace;
 use serde::Serialize;
 use states::StateReader;
@@ -148,7 +148,7 @@ pub struct Gauges {
 impl Gauges {
     /// Makes the index of a run. Without a scenario, nothing is asked for, and no inbox is known.
     pub fn new(session: &mut dyn Session, scenario: Option<&Scenario>) -> Self {
-        let shown = scenario.map_or(&[][..], shown).to_vec();
+        let shown = scenario.map_or(&[][..], Scenario::shown).to_vec();
         let states = StateReader::new(session, &shown);
         let trace = session.trace();
         let facts = FactIndex::from_trace(trace);

@@ -55,10 +55,18 @@ impl StateReader {
         let end = (events > LONG_RUN.1).then(|| EventId(events as u32 - 1));
         for node in cluster.ids() {
             let Some(boot) = session.trace().events_of(node).next() else { continue };
-            let at = end.filter(|end| session.inside(*end, node).is_some()).unwrap_or(boot);
+            let at = end
+                .filter(|end| session.simulation(*end).and_then(|it| it.inside(*end, node)).is_some())
+                .unwrap_or(boot);
             let has_queue = session.state(at, node).is_some_and(|state| is_list(find(&state, QUEUE)));
             nodes[node.index()].has_queue = has_queue && !is_client(session.trace(), node);
-            wordless.extend(session.inside(at, node).filter(|inside| inside.phrases.is_empty()).map(|_| node));
+            wordless.extend(
+                session
+                    .simulation(at)
+                    .and_then(|it| it.inside(at, node))
+                    .filter(|inside| inside.phrases.is_empty())
+                    .map(|_| node),
+            );
         }
         for (node, field) in changing_fields(session, &wordless) {
             for member in &cluster.group_of(node).members {
@@ -72,7 +80,9 @@ impl StateReader {
     fn named_gauges(&self, session: &mut dyn Session, at: EventId, node: NodeId, outline: &Tree) -> Vec<Gauge> {
         let mut gauges = Vec::new();
         for (name, kind) in &self.named {
-            let whole = matches!(kind, Kind::Arrows | Kind::Log).then(|| session.whole_state(at, node)).flatten();
+            let whole = matches!(kind, Kind::Arrows | Kind::Log)
+                .then(|| session.simulation(at)?.whole_state(at, node))
+                .flatten();
             gauges.extend(field_gauge(whole.as_ref().unwrap_or(outline), session.trace().cluster(), name, *kind));
         }
         gauges
@@ -80,7 +90,7 @@ impl StateReader {
 
     /// Adds the gauges of a running node to those that it already has.
     pub fn read(&self, session: &mut dyn Session, at: EventId, node: NodeId, gauges: &mut Vec<Gauge>) {
-        let Some(inside) = session.inside(at, node) else { return };
+        let Some(inside) = session.simulation(at).and_then(|it| it.inside(at, node)) else { return };
         if let Some(log) = inside.log.clone() {
             // The operations of such a server are calls of the tester, which would hide its vote.
             gauges.retain(|gauge| !matches!(gauge.kind, Kind::Request | Kind::Clock));

@@ -7,7 +7,7 @@ use crate::commands::with_variant;
 use assumptions::{bounds_in_words, on_its_way};
 use pessimist_explain::{Standing, UNCHECKED_HEAD, UNJUDGED_HEAD, VERDICT_HEADS};
 use pessimist_explore::{Ended, Found, Report, SearchStrategy, Searched, Trouble, failed_claim};
-use pessimist_scenario::{Exploration, Scenario, searched_conditions};
+use pessimist_scenario::{Exploration, Scenario};
 use pessimist_trace::{count_of, grouped, hung};
 
 /// A search that has ended.
@@ -41,7 +41,7 @@ impl<'a> SearchReport<'a> {
         lines.extend(hung("", self.manner()));
         lines.push(String::new());
         lines.extend(hung("MAY HAPPEN   ", &bounds_in_words(&exploration.bounds, &self.scenario.plan.cluster)));
-        if searched_conditions(self.scenario).iter().any(|condition| !condition.kinds().is_empty()) {
+        if self.scenario.searched_conditions().iter().any(|condition| !condition.kinds().is_empty()) {
             lines.extend(hung("IN FLIGHT    ", on_its_way(&exploration.bounds)));
         }
         for (index, wanted) in self.wanted_in_words().iter().enumerate() {

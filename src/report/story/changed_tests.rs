@@ -9,7 +9,7 @@ use pessimist_explore::counterfactual::Counterfactual;
 use pessimist_explore::diff::History;
 use pessimist_explore::experiments::scripted_faults;
 use pessimist_node::{EventId, Fault, NodeId, SimSpan};
-use pessimist_scenario::{RecordedRun, Scenario, is_plot, library};
+use pessimist_scenario::{RecordedRun, Scenario, library};
 use pessimist_trace::{Digest, EventKeys, EventKind, Lines, Trace, called};
 use rand::seq::IndexedRandom;
 use rand::{RngExt, SeedableRng};
@@ -101,7 +101,7 @@ fn mistakes(original: &Run, run: &Run) -> Vec<String> {
                 (always @ Claim::Always(_), Subject::Claim) => {
                     !opened.judge.verdict(always, opened.session.end()).holds
                 }
-                (_, Subject::Claim) if !is_plot(scenario, &it.claim) => {
+                (_, Subject::Claim) if !scenario.is_plot(&it.claim) => {
                     !opened.judge.verdict(&it.claim, opened.session.end()).holds
                 }
                 _ => false,
@@ -144,7 +144,7 @@ fn only_true_text_is_told_after_random_changes() {
 fn every_fault_of_every_scenario_can_be_switched_off() {
     for name in library::names() {
         let scenario = Scenario::parse(name, library::find(name).unwrap(), None).unwrap();
-        for entry in pessimist_scenario::fault_entries(&scenario) {
+        for entry in scenario.fault_entries() {
             let changed = scenario
                 .with_faults(&[format!("without {}", entry.canonical())])
                 .unwrap_or_else(|why| panic!("{why}"));

@@ -5,7 +5,7 @@ use super::verdicts::{affirmed, is_saved_miss};
 use pessimist_check::Claim;
 use pessimist_explain::Chart;
 use pessimist_node::EventId;
-use pessimist_scenario::{is_changed, is_only_plot, lacks_progress};
+use pessimist_scenario::lacks_progress;
 use std::sync::Arc;
 
 /// The explanation of a missed expectation, or of code that fails.
@@ -31,8 +31,8 @@ impl TerminalStory<'_> {
     /// Returns whether a claim is one that the user wants to be met. A lesson tells in its own words what it expects to miss.
     pub(super) fn is_goal(&self, claim: &Claim) -> bool {
         let is_planned = affirmed(claim) != claim && !is_saved_miss(self.scenario, claim);
-        let is_usual_run = self.opened.session.panic().is_none() && !is_changed(self.scenario);
-        is_usual_run && !is_planned && !is_only_plot(self.scenario, claim)
+        let is_usual_run = self.opened.session.panic().is_none() && !self.scenario.is_changed();
+        is_usual_run && !is_planned && !self.scenario.is_only_plot(claim)
     }
 
     pub(super) fn explain_goal(&self, goal: &Claim) -> Option<Explanation> {

@@ -19,7 +19,7 @@ mod violations;
 
 pub use terminal::{RunSource, TerminalStory};
 
-use pessimist_check::{Claim, Ruling, Verdict, Violation, run_details};
+use pessimist_check::{Claim, Ruling, Verdict, Violation};
 use pessimist_explain::{SHORT_LESSON, StoryInput};
 use pessimist_node::EventId;
 use pessimist_scenario::{RecordedRun, Scenario};
@@ -37,7 +37,7 @@ pub fn story_input(
     verbose: bool,
 ) -> StoryInput {
     let trace = opened.session.trace();
-    let lost = match run_details(&opened.judge).too_short.last() {
+    let lost = match opened.judge.hindsight().too_short.last() {
         Some(too_short) => too_short.lost.clone(),
         None => opened.judge.lost_operations(),
     };
@@ -51,7 +51,11 @@ pub fn story_input(
         questions: questions::questions(scenario, opened),
         breaches: verdicts::breaches(scenario, rulings, &opened.judge, violations),
         results: expected_notes(trace, rulings),
-        tape: if trace.len() <= SHORT_LESSON { opened.session.whole_tape() } else { None },
+        tape: if trace.len() <= SHORT_LESSON {
+            opened.session.whole_simulation().and_then(|it| it.whole_tape())
+        } else {
+            None
+        },
         verbose,
         ..StoryInput::default()
     }

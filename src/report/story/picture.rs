@@ -5,7 +5,6 @@ use crate::diagram::{Drawing, Room, Script, Told, failures, tables};
 use pessimist_check::{Ruling, Verdict};
 use pessimist_explain::{Beat, Caption, CaptionKind, Chart, Importance, Posed, Sign, Story};
 use pessimist_node::{EventId, Fact, SharedSort};
-use pessimist_scenario::intro;
 use pessimist_trace::Trace;
 use std::sync::Arc;
 
@@ -57,7 +56,7 @@ impl TerminalStory<'_> {
 
         for chart in reasons {
             // The author of a lesson has chosen its words. Elsewhere, only a message may show the deciding value.
-            if intro(self.scenario).is_none() {
+            if self.scenario.intro().is_none() {
                 keep_labels(trace, chart, &mut beats);
             }
             add_reason(trace, chart, secret_until, &mut beats);

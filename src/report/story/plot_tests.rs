@@ -6,7 +6,7 @@ use pessimist_check::{Claim, Question, condition_of};
 use pessimist_explain::Standing;
 use pessimist_explore::Purpose;
 use pessimist_node::words_of;
-use pessimist_scenario::{Scenario, is_only_plot, library};
+use pessimist_scenario::{Scenario, library};
 use pessimist_trace::Lines;
 use rayon::prelude::*;
 
@@ -101,7 +101,7 @@ fn each_lesson_states_a_property_and_has_words_for_its_conditions() {
     for scenario in library::names().filter(|name| !name.starts_with("proof/")).flat_map(with_variants) {
         let name = format!("{} {:?}", scenario.name, scenario.variant);
         let claims = scenario.expect.iter().map(|expected| &expected.claim);
-        let stated: Vec<&Claim> = claims.filter(|claim| !is_only_plot(&scenario, claim)).collect();
+        let stated: Vec<&Claim> = claims.filter(|claim| !scenario.is_only_plot(claim)).collect();
         if stated.is_empty() && scenario.exploration.expect.is_empty() {
             mistakes.push(format!("{name} has only a plot"));
         }

@@ -1,10 +1,10 @@
 //! The questions of a scenario: the time at which each is asked in a run, and its answer.
 
 use crate::story::verdicts::breached_at;
-use pessimist_check::{Answer, Question, result_of_question, was_asked};
+use pessimist_check::{Answer, Question, result_of_question};
 use pessimist_explain::{Asked, Frequency, Posed};
 use pessimist_node::{EventId, Fact, SimTime, SortedSet};
-use pessimist_scenario::{CheckedRun, Choice, Moment, RecordedRun, RightIf, Scenario, choices};
+use pessimist_scenario::{CheckedRun, Choice, Moment, RecordedRun, RightIf, Scenario};
 use pessimist_trace::called;
 use rayon::prelude::*;
 use std::cell::LazyCell;
@@ -27,7 +27,7 @@ pub fn questions(scenario: &Scenario, opened: &RecordedRun) -> Vec<Posed> {
         let (options, answer, because) = match question {
             Question::Guess { answer, because, .. } => {
                 let because = because.as_deref().filter(|_| *is_expected).unwrap_or_default();
-                guess(opened, answer, at, choices(scenario, moment.question), because)
+                guess(opened, answer, at, scenario.choices(moment.question), because)
             }
             Question::Judge { because, .. } => {
                 (judge_options(), None, because.clone().filter(|_| *is_expected).unwrap_or_default())
@@ -103,7 +103,7 @@ fn effects(opened: &RecordedRun, label: &str) -> usize {
 
 /// Returns whether a run reaches the moment of a question. A question that begins with "No answer came" is not about the other runs.
 pub fn comes_up(scenario: &Scenario, question: &Question, run: &CheckedRun) -> bool {
-    (0..).zip(&scenario.questions).any(|(number, other)| other == question && was_asked(&run.judge, number))
+    (0..).zip(&scenario.questions).any(|(number, other)| other == question && run.judge.was_asked(number))
 }
 
 /// Answers a question about many runs. `judge` runs a seed; without a result, the seed does not count. Returns `None` for a question about

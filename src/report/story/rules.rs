@@ -2,7 +2,7 @@
 
 use pessimist_explain::{RuleStep, SHORT_LESSON, origin};
 use pessimist_node::{AppliedRule, EventId, Fact, OperationId, Rule, RuleUse, SortedSet, value_in};
-use pessimist_scenario::{RuleChoice, Scenario, Session, Shown, intro, shown};
+use pessimist_scenario::{RuleChoice, Scenario, Session, Shown};
 use pessimist_trace::{Trace, listed, restart_of};
 
 /// Maximum number of events that are repeated to find their rules. Our choice: a story of a longer run has hardly any single steps.
@@ -22,7 +22,7 @@ pub(super) fn steps_to_tell(
     lost_write: Option<OperationId>,
     verbose: bool,
 ) -> Vec<RuleStep> {
-    let choices = || shown(scenario).iter().flat_map(Shown::rule_choices);
+    let choices = || scenario.shown().iter().flat_map(Shown::rule_choices);
     let has_refusals = shows_refusals(scenario, session.trace());
     let is_wanted = |rule: Rule, usage: RuleUse| match verbose {
         true => usage != RuleUse::Routine,
@@ -31,10 +31,12 @@ pub(super) fn steps_to_tell(
     };
 
     let trace = session.trace();
-    let rules = session.rules_in(0..trace.len().min(MOST_EVENTS) as u32, &is_wanted, MOST_REASONS);
+    let rules = session
+        .whole_simulation()
+        .map_or(Vec::new(), |it| it.rules_in(0..trace.len().min(MOST_EVENTS) as u32, &is_wanted, MOST_REASONS));
     let mut steps: Vec<RuleStep> = rules.into_iter().map(|applied| RuleStep { applied, rank: None }).collect();
 
-    for shown in shown(scenario) {
+    for shown in scenario.shown() {
         for choice in shown.rule_choices() {
             let is_meant = |applied: &AppliedRule| {
                 choice.value.includes(applied.rule, applied.usage) && is_in_time(trace, shown, applied)
@@ -85,7 +87,10 @@ fn restarts_in_doubt(trace: &Trace) -> SortedSet<EventId> {
 
 /// Lets the story tell the rules of one step, apart from routine ones.
 fn add_rules_of(session: &dyn Session, step: EventId, rank: usize, steps: &mut Vec<RuleStep>) {
-    for applied in session.rules_in(step.0..step.0 + 1, &|_, usage| usage != RuleUse::Routine, MOST_TOLD) {
+    for applied in session
+        .whole_simulation()
+        .map_or(Vec::new(), |it| it.rules_in(step.0..step.0 + 1, &|_, usage| usage != RuleUse::Routine, MOST_TOLD))
+    {
         match steps.iter_mut().find(|step| step.applied == applied) {
             Some(step) => step.rank = step.rank.or(Some(rank)),
             None => steps.push(RuleStep { applied, rank: Some(rank) }),
@@ -96,8 +101,8 @@ fn add_rules_of(session: &dyn Session, step: EventId, rank: usize, steps: &mut V
 /// Returns whether a story has the refusals of a run without being asked: the run is short, and its scenario is no lesson and chooses no
 /// rules. A refusal changes no state, so the story would otherwise not show that the message has arrived.
 fn shows_refusals(scenario: &Scenario, trace: &Trace) -> bool {
-    let chooses_rules = shown(scenario).iter().any(|shown| !shown.rule_choices().is_empty());
-    trace.len() <= SHORT_LESSON && intro(scenario).is_none() && !chooses_rules
+    let chooses_rules = scenario.shown().iter().any(|shown| !shown.rule_choices().is_empty());
+    trace.len() <= SHORT_LESSON && scenario.intro().is_none() && !chooses_rules
 }
 
 /// Returns a note about the rules in `show` that none of these steps applies, if there are any.
@@ -109,7 +114,7 @@ pub(super) fn without_step_note(scenario: &Scenario, session: &dyn Session, step
 
     let has_step =
         |choice: &RuleChoice| steps.iter().any(|step| choice.includes(step.applied.rule, step.applied.usage));
-    let choices = shown(scenario).iter().flat_map(Shown::rule_choices).map(|choice| &choice.value);
+    let choices = scenario.shown().iter().flat_map(Shown::rule_choices).map(|choice| &choice.value);
     let missing: Vec<String> = choices.filter(|choice| !has_step(choice)).map(|it| format!("\"{it}\"")).collect();
     (!missing.is_empty()).then(|| format!("show asks for {}, but this run has no such step", listed(&missing)))
 }

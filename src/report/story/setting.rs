@@ -4,7 +4,7 @@
 use pessimist_explain::exact_span;
 use pessimist_kernel::{Cable, Law, Link, Order, Plan, starting_clock};
 use pessimist_node::{ClockChange, DiskMode, Fault, Group, NodeId, SimSpan};
-use pessimist_scenario::{Scenario, intro, is_logged, is_unread, syntax};
+use pessimist_scenario::{Scenario, syntax};
 use pessimist_trace::{called, count_of, listed};
 
 /// Maximum length of the protocol's settings: a line and a half of a story.
@@ -14,10 +14,10 @@ const LONG_LIST: usize = 3;
 
 /// Describes nodes, network and protocol. The protocol is written as in the scenario, because its settings are not English words.
 pub fn in_words(scenario: &Scenario) -> String {
-    if is_unread(scenario) {
+    if scenario.is_unread() {
         return format!("{}; the network and the settings are not known", scenario.plan.cluster.names().join(" "));
     }
-    if is_logged(scenario) {
+    if scenario.is_logged() {
         return format!("{}; times are those of the nodes' clocks", scenario.plan.cluster.names().join(" "));
     }
     format!("{} Protocol: {}.", introduction(scenario), protocol_text(scenario))
@@ -26,7 +26,7 @@ pub fn in_words(scenario: &Scenario) -> String {
 /// Introduces the nodes and the network: `Nodes: n1..n5 (replica), c1 (client). Network: delay 1-5 ms, no loss.`
 pub fn introduction(scenario: &Scenario) -> String {
     let plan = &scenario.plan;
-    if is_logged(scenario) || is_unread(scenario) {
+    if scenario.is_logged() || scenario.is_unread() {
         return format!("Nodes: {}.", in_words(scenario));
     }
     let group = |group: &Group| match member_words(plan, group) {
@@ -42,7 +42,7 @@ pub fn introduction(scenario: &Scenario) -> String {
 /// Returns the scenario's own introduction, if it has one. Pictures and commands use the names of nodes. So the text ends with each name
 /// that is not a word of the node's noun: `Here c1 is the customer.`
 pub fn own_introduction(scenario: &Scenario) -> Option<String> {
-    let (intro, cluster) = (intro(scenario)?, &scenario.plan.cluster);
+    let (intro, cluster) = (scenario.intro()?, &scenario.plan.cluster);
     let renamed = cluster.ids().map(|node| (called(cluster, node), cluster.name(node)));
     let renamed = renamed.filter(|(noun, name)| !spaced_words(noun).contains(&spaced_words(name)));
     let pairs: Vec<String> = renamed.map(|(noun, name)| format!("{name} is {noun}")).collect();

@@ -17,8 +17,7 @@ use pessimist_explain::{Chart, Posed, Printed, RunIndex, Story, StoryInput};
 use pessimist_explore::{leader_note, regression_note};
 use pessimist_node::{EventId, Fact, Fault};
 use pessimist_scenario::{
-    RecordedRun, Recovery, Runner, Scenario, Waiting, describe_recorded_stall, exclusion_note, is_changed, is_plot,
-    is_regression_test, own_measures, skip_notes, stall_lines, unchecked_note, waiting_for,
+    RecordedRun, Recovery, Runner, Scenario, Waiting, describe_recorded_stall, skip_notes, stall_lines, waiting_for,
 };
 use pessimist_trace::{COLUMNS, wrap};
 
@@ -178,12 +177,12 @@ impl TerminalStory<'_> {
     pub fn stall(&self, rulings: &[(Ruling, Verdict)], critical: Option<EventId>) -> Vec<String> {
         let TerminalStory { scenario, opened, .. } = *self;
         // A log has no messages to follow, a panic explains itself, and expectations do not apply after a change by hand.
-        if matches!(self.source, RunSource::Log { .. }) || opened.session.panic().is_some() || is_changed(scenario) {
+        if matches!(self.source, RunSource::Log { .. }) || opened.session.panic().is_some() || scenario.is_changed() {
             return Vec::new();
         }
 
         let waiting = |(ruling, verdict): &(Ruling, Verdict)| match (ruling, &verdict.claim) {
-            (_, claim) if is_plot(scenario, claim) => None,
+            (_, claim) if scenario.is_plot(claim) => None,
             (Ruling::Broken, claim) => waiting_for(opened, claim),
             // A shrunk scenario expects its failure, and nothing else.
             (Ruling::Held, Claim::Not(claim)) if rulings.len() == 1 => waiting_for(opened, claim),
@@ -196,7 +195,7 @@ impl TerminalStory<'_> {
         }
 
         let mut account = describe_recorded_stall(opened.session.trace(), waiting, last);
-        if scenario.plan.schedule.is_some() && !is_regression_test(scenario) {
+        if scenario.plan.schedule.is_some() && !scenario.is_regression_test() {
             account.extend(stall_lines(
                 "schedule",
                 "it has no further step, so no timer fires. After a fix, search again",
@@ -234,18 +233,18 @@ impl TerminalStory<'_> {
         if self.source == RunSource::Scenario && opened.session.panic().is_none() {
             input.notes.extend(caveats(scenario, &opened.judge));
         }
-        input.notes.extend(self.runner.and_then(|runner| exclusion_note(scenario, runner)));
+        input.notes.extend(self.runner.and_then(|runner| scenario.exclusion_note(runner)));
         // The author of a scenario wants to know why its story lacks a rule. The variants of a lesson inherit rules that they need not apply.
-        if input.intro.is_none() || scenario.variant.is_none() && !is_changed(scenario) && self.chapter.is_none() {
+        if input.intro.is_none() || scenario.variant.is_none() && !scenario.is_changed() && self.chapter.is_none() {
             input.notes.extend(without_step_note(scenario, opened.session.as_ref(), &input.rules));
         }
         input.notes.extend(leap_note(scenario, &opened.judge));
-        if is_regression_test(scenario) {
+        if scenario.is_regression_test() {
             input.notes.extend(regression_note(scenario, &opened.judge));
-        } else if self.source == RunSource::Scenario && !is_changed(scenario) && opened.session.panic().is_none() {
+        } else if self.source == RunSource::Scenario && !scenario.is_changed() && opened.session.panic().is_none() {
             input.notes.extend(skip_notes(scenario, &opened.judge, |_| true));
             input.notes.extend(leader_note(scenario, &opened.judge));
-            input.notes.extend(unchecked_note(scenario).filter(|_| input.intro.is_none() || verbose));
+            input.notes.extend(scenario.unchecked_note().filter(|_| input.intro.is_none() || verbose));
         } else {
             // A change by hand, an error in the protocol, or an early end can be the reason that a fault is still waiting.
             let was_due = |skip: Skip| skip.found_no_node() || matches!(skip, Skip::NoEffect(_));
@@ -259,7 +258,7 @@ impl TerminalStory<'_> {
         input.seed = scenario.plan.seed;
         input.setting = in_words(scenario);
         let mut measures: Vec<String> =
-            own_measures(scenario).iter().map(|it| describe_measure(it, scenario, opened)).collect();
+            scenario.own_measures().iter().map(|it| describe_measure(it, scenario, opened)).collect();
         if verbose || opened.judge.history().count(Measure::Invoked) >= MIN_MEASURED {
             measures.extend(Some((self.measures)()).filter(|text| !text.is_empty()));
         }
@@ -298,12 +297,12 @@ impl TerminalStory<'_> {
             own_introduction(self.scenario).is_some() && rulings.iter().all(|(ruling, _)| *ruling == Ruling::Held);
         next.extend(why.filter(|_| !is_planned).map(|id| (self.run_command)("why", &[&id.to_string()])));
         // Other seeds are useful neither for a schedule, which fixes the order of events, nor for a changed or recorded run.
-        let is_fixed = self.scenario.plan.schedule.is_some() || is_regression_test(self.scenario);
+        let is_fixed = self.scenario.plan.schedule.is_some() || self.scenario.is_regression_test();
         if has_variant || is_fixed || !self.but.is_empty() || self.source != RunSource::Scenario {
             return next;
         }
         // A thousand runs of a long or slow scenario would take minutes.
-        let is_slow = self.runner.is_some_and(|runner| runner.starts_processes());
+        let is_slow = self.runner.is_some_and(|runner| runner.protocol().starts_processes);
         let seeds = if trace.len() < LONG_RUN && !is_slow { "0..1000" } else { "0..100" };
         next.push((self.scenario_command)("sweep", self.variant, &["--seeds", seeds]));
         next

@@ -3,13 +3,11 @@
 #[cfg(test)]
 mod tests;
 
-use pessimist_check::{
-    Claim, Judge, Miss, Property, Ruling, State, Verdict, Violation, condition_of, is_momentary, miss, run_details,
-};
+use pessimist_check::{Claim, Judge, Miss, Property, Ruling, State, Verdict, Violation, condition_of};
 use pessimist_explain::{Breach, Judgement, Standing, Subject, distinct};
 use pessimist_explore::{broken_guarantees, unexpected, without_expectations};
 use pessimist_node::{Cluster, EventId, leader_words, words_of};
-use pessimist_scenario::{Expectation, RecordedRun, Scenario, guards, is_changed, is_logged, is_only_plot, is_plot};
+use pessimist_scenario::{Expectation, RecordedRun, Scenario};
 use pessimist_trace::{count_of, listed};
 
 /// Describes each expectation that was judged, and whether it was met. With `verbose`, promises that consist of several are listed one by
@@ -23,8 +21,8 @@ pub fn judgements(
     verbose: bool,
 ) -> Vec<Judgement> {
     let mut results = rulings.to_vec();
-    results.retain(|(_, verdict)| verdict.holds || !is_only_plot(scenario, &verdict.claim));
-    for result in results.iter_mut().filter(|(_, verdict)| !verdict.holds && is_plot(scenario, &verdict.claim)) {
+    results.retain(|(_, verdict)| verdict.holds || !scenario.is_only_plot(&verdict.claim));
+    for result in results.iter_mut().filter(|(_, verdict)| !verdict.holds && scenario.is_plot(&verdict.claim)) {
         // The protocol does not guarantee a property of the plot, so its violation is only shown.
         let happened = match &result.1.claim {
             Claim::Holds(property) => Claim::Violated(*property),
@@ -33,12 +31,12 @@ pub fn judgements(
         *result = opened.judge.ruling(&happened, opened.session.end());
     }
 
-    if is_changed(scenario) {
-        results.retain(|(_, it)| is_promise(&it.claim) || it.holds || !is_plot(scenario, &it.claim));
+    if scenario.is_changed() {
+        results.retain(|(_, it)| is_promise(&it.claim) || it.holds || !scenario.is_plot(&it.claim));
         // Neither two leaders at once nor a missed property of the plot is a broken promise, so these verdicts stay as they are.
         let is_only_shown = |claim: &Claim| match claim {
             Claim::Violated(property) => {
-                *property == Property::SinglePrimary || is_plot(scenario, &Claim::Holds(*property))
+                *property == Property::SinglePrimary || scenario.is_plot(&Claim::Holds(*property))
             }
             _ => false,
         };
@@ -65,8 +63,8 @@ pub fn judgements(
 /// Returns a verdict for each expectation of a failure that has not happened. The verdict on the property itself is "held", so without
 /// this one nothing would show why the run has failed.
 fn absent_failures(scenario: &Scenario, rulings: &[(Ruling, Verdict)]) -> Vec<Judgement> {
-    let who = if is_changed(scenario) { "the unchanged scenario" } else { "the scenario" };
-    let unmet = rulings.iter().filter(|(ruling, it)| *ruling == Ruling::Broken && !is_plot(scenario, &it.claim));
+    let who = if scenario.is_changed() { "the unchanged scenario" } else { "the scenario" };
+    let unmet = rulings.iter().filter(|(ruling, it)| *ruling == Ruling::Broken && !scenario.is_plot(&it.claim));
 
     let absent = unmet.filter_map(|(_, verdict)| expected_break(scenario, &verdict.claim));
     let reasons =
@@ -76,7 +74,7 @@ fn absent_failures(scenario: &Scenario, rulings: &[(Ruling, Verdict)]) -> Vec<Ju
 
 /// Names the property or condition that a claim expects to be broken, if its verdict is shown by what has happened.
 fn expected_break(scenario: &Scenario, claim: &Claim) -> Option<String> {
-    let is_changed = is_changed(scenario);
+    let is_changed = scenario.is_changed();
     match (claim, affirmed(claim)) {
         (Claim::Violated(property), _) => Some(property.to_string()),
         (Claim::Not(_), Claim::Holds(property)) if is_changed => Some(property.to_string()),
@@ -104,7 +102,7 @@ pub(crate) fn condition_words<'a>(cluster: &'a Cluster, text: &'a str) -> &'a st
 pub(super) fn is_saved_miss(scenario: &Scenario, claim: &Claim) -> bool {
     let Claim::Not(inner) = claim else { return false };
     scenario.expect.len() == 1
-        && !is_plot(scenario, claim)
+        && !scenario.is_plot(claim)
         && matches!(**inner, Claim::Always(_) | Claim::Eventually { .. } | Claim::Ok(_))
 }
 
@@ -126,17 +124,17 @@ pub(crate) fn as_happened(opened: &RecordedRun, result: &(Ruling, Verdict)) -> (
 /// Returns the notes on the expectations that a run may miss: those of its plot, and its guards.
 pub fn remarks(scenario: &Scenario, rulings: &[(Ruling, Verdict)]) -> Vec<String> {
     let indexed = rulings.iter().enumerate().map(|(index, (ruling, verdict))| (index, *ruling, verdict));
-    let missed = indexed.filter(|(.., verdict)| !verdict.holds && is_plot(scenario, &verdict.claim));
+    let missed = indexed.filter(|(.., verdict)| !verdict.holds && scenario.is_plot(&verdict.claim));
 
     // After a change, the planned run is of no interest, but a failure that has gone is.
-    if is_changed(scenario) {
+    if scenario.is_changed() {
         let broken = missed.filter(|(_, ruling, _)| *ruling == Ruling::Broken);
         let kept: Vec<String> = broken.filter_map(|(.., verdict)| expected_break(scenario, &verdict.claim)).collect();
         let note = || format!("the unchanged scenario expects to break {}", listed(&kept));
         return Vec::from_iter((!kept.is_empty()).then(note));
     }
 
-    let guards = guards(scenario);
+    let guards = scenario.guards();
     let (missed_guards, missed_plot): (Vec<_>, Vec<_>) = missed.partition(|(index, ..)| guards.contains(index));
     let mut notes = Vec::new();
     for (index, _, verdict) in missed_guards {
@@ -144,7 +142,7 @@ pub fn remarks(scenario: &Scenario, rulings: &[(Ruling, Verdict)]) -> Vec<String
         notes.push(format!("this run misses Sometimes({guard}): {}. A test needs it in only one seed", verdict.text));
     }
     if !missed_plot.is_empty() {
-        let effect = if pessimist_scenario::lesson(scenario).is_some() { ", so the lesson is left out" } else { "" };
+        let effect = if scenario.lesson().is_some() { ", so the lesson is left out" } else { "" };
         notes.push(format!("this run differs from the planned one (Plot in expect:){effect}"));
     }
     notes
@@ -174,13 +172,13 @@ fn described(rulings: &[(Ruling, Verdict)], opened: &RecordedRun, verbose: bool)
 /// of a story has never seen.
 fn is_own_test(scenario: &Scenario, claim: &Claim) -> bool {
     match affirmed(claim) {
-        inner if condition_of(inner).is_some() && is_only_plot(scenario, claim) => true,
+        inner if condition_of(inner).is_some() && scenario.is_only_plot(claim) => true,
         Claim::Holds(_) | Claim::Violated(_) | Claim::Always(_) => false,
         Claim::Eventually { that: State::Meets(_), .. } => false,
         Claim::Eventually { .. } if is_saved_miss(scenario, claim) => false,
         Claim::Eventually { that, after, .. } => that.label().is_some() || after.is_some(),
         // A lesson's story tells the values that matter. Elsewhere this line can be the only one that has the value.
-        Claim::Got(..) | Claim::AtMost(..) | Claim::AtLeast(..) => pessimist_scenario::intro(scenario).is_some(),
+        Claim::Got(..) | Claim::AtMost(..) | Claim::AtLeast(..) => scenario.intro().is_some(),
         _ => true,
     }
 }
@@ -200,17 +198,17 @@ pub fn lesson(scenario: &Scenario, opened: &RecordedRun, rulings: &[(Ruling, Ver
     let is_met = rulings.iter().all(|(ruling, _)| *ruling == Ruling::Held)
         && failures(scenario, &opened.judge).is_empty()
         && opened.session.panic().is_none();
-    pessimist_scenario::lesson(scenario).filter(|_| is_met).map(str::to_owned)
+    scenario.lesson().filter(|_| is_met).map(str::to_owned)
 }
 
 /// Returns the notes that limit the verdicts: a longer run shows more, or the scenario expects nothing.
 pub fn caveats(scenario: &Scenario, judge: &Judge) -> Vec<String> {
     // A violation shows by itself that something was checked. A log and a lesson have their own words.
     let is_quiet = failures(scenario, judge).is_empty();
-    let is_own = !is_logged(scenario) && pessimist_scenario::intro(scenario).is_none();
+    let is_own = !scenario.is_logged() && scenario.intro().is_none();
     let unchecked = (is_quiet && is_own).then(|| without_expectations(scenario, judge)).flatten();
 
-    run_details(judge).later_notes.iter().cloned().chain(unchecked).collect()
+    judge.hindsight().later_notes.iter().cloned().chain(unchecked).collect()
 }
 
 /// Returns whether a violation is two leaders at once, and the scenario expects that. An old leader may go on until it hears of the new one.
@@ -247,7 +245,7 @@ fn kept_parts(property: Property, opened: &RecordedRun, verbose: bool) -> Vec<Ju
 /// Like [`unjudged`], but without the expectations that only describe the plot.
 pub fn unjudged_without_plot(scenario: &Scenario, rulings: &[(Ruling, Verdict)]) -> Vec<String> {
     let mut of_protocol = rulings.to_vec();
-    of_protocol.retain(|(_, verdict)| !is_only_plot(scenario, &verdict.claim));
+    of_protocol.retain(|(_, verdict)| !scenario.is_only_plot(&verdict.claim));
     unjudged(&of_protocol)
 }
 
@@ -294,14 +292,14 @@ pub fn breaches(
     judge: &Judge,
     violations: &[Violation],
 ) -> Vec<Breach> {
-    let promises = violations.iter().filter(|violation| is_momentary(judge, violation)).map(|violation| {
+    let promises = violations.iter().filter(|violation| judge.is_momentary(violation)).map(|violation| {
         if is_allowed(scenario, violation) {
             return Breach::Allowed { at: violation.event, headline: violation.headline.clone() };
         }
         Breach::Promise { at: violation.event, name: violation.name(), headline: violation.headline.clone() }
     });
     let conditions = rulings.iter().filter_map(|(_, verdict)| match affirmed(&verdict.claim) {
-        Claim::Always(invariant) if !is_only_plot(scenario, &verdict.claim) => Some(Breach::Condition {
+        Claim::Always(invariant) if !scenario.is_only_plot(&verdict.claim) => Some(Breach::Condition {
             at: verdict.event?,
             text: condition_words(&scenario.plan.cluster, &invariant.that).to_owned(),
         }),
@@ -315,9 +313,9 @@ pub(crate) fn breached_at(opened: &RecordedRun, claim: &Claim) -> Option<EventId
     match affirmed(claim) {
         Claim::Holds(property) | Claim::Violated(property) => {
             let violation = opened.judge.violation(*property)?;
-            is_momentary(&opened.judge, &violation).then_some(violation.event)
+            opened.judge.is_momentary(&violation).then_some(violation.event)
         }
-        always @ Claim::Always(_) => match miss(&opened.judge, always, opened.session.end())? {
+        always @ Claim::Always(_) => match opened.judge.miss(always, opened.session.end())? {
             Miss::False(event) => Some(event),
             _ => None,
         },

@@ -5,10 +5,10 @@ use super::critical::Explanation;
 use super::setting::from_start;
 use super::verdicts::{affirmed, is_allowed, shown_violations};
 use crate::diagram::{Drawing, REASON_LINES, Told};
-use pessimist_check::{Claim, Property, Violation, deciding_event};
+use pessimist_check::{Claim, Property, Violation};
 use pessimist_explain::{Certainty, Chart, ChartRequest, Judgement, Report, RunIndex, Standing, Subject, headed};
 use pessimist_node::{EventId, Fact};
-use pessimist_scenario::{Effect, blame_of, find_causes, guess_causes, is_only_plot, last_step_of_waiting_call};
+use pessimist_scenario::{Effect, blame_of, find_causes, guess_causes, last_step_of_waiting_call};
 use pessimist_trace::as_sentence;
 use std::sync::Arc;
 
@@ -53,9 +53,9 @@ impl TerminalStory<'_> {
         let panic = session.panic().map(|panic| panic.event).filter(|it| session.trace().get(*it).is_some());
         let claims = self.scenario.expect.iter().map(|expectation| &expectation.claim);
         let (invariants, goals): (Vec<&Claim>, Vec<&Claim>) = claims
-            .filter(|claim| !is_only_plot(self.scenario, claim))
+            .filter(|claim| !self.scenario.is_only_plot(claim))
             .partition(|claim| matches!(affirmed(claim), Claim::Always(_)));
-        let decided_at = |claim: &Claim| deciding_event(judge, affirmed(claim), session.end());
+        let decided_at = |claim: &Claim| judge.deciding_event(affirmed(claim), session.end());
         let chart_of = |event: EventId| {
             let chart = session.fork(&Arc::default()).map(|mut fork| fork.chart(ChartRequest::new(event)));
             Explanation { chart, ..Explanation::default() }

@@ -17,10 +17,18 @@ use pessimist_kernel::{
 use pessimist_node::{DiskMode, ExcludedFault, Exclusion, NodeId, Nodes};
 use pessimist_trace::listed;
 
-/// Returns the exclusions on which the expectations of a scenario depend.
-pub fn exclusions_for(scenario: &Scenario, runner: &dyn Runner) -> Vec<Exclusion> {
-    let is_expected = |name| scenario.expect.is_empty() || scenario.expect.iter().any(|it| mentions(&it.claim, name));
-    runner.exclusions().iter().filter(|exclusion| exclusion.only_for.is_none_or(is_expected)).copied().collect()
+impl Scenario {
+    /// Returns the exclusions on which the expectations of a scenario depend.
+    pub fn exclusions_for(&self, runner: &dyn Runner) -> Vec<Exclusion> {
+        let is_expected = |name| self.expect.is_empty() || self.expect.iter().any(|it| mentions(&it.claim, name));
+        runner
+            .protocol()
+            .exclusions
+            .iter()
+            .filter(|exclusion| exclusion.only_for.is_none_or(is_expected))
+            .copied()
+            .collect()
+    }
 }
 
 /// Returns the exclusions whose fault some run of a scenario can have.
@@ -29,38 +37,41 @@ pub(crate) fn broken_assumptions(scenario: &Scenario, exclusions: &[Exclusion]) 
     exclusions.iter().filter(|exclusion| faults.include(exclusion.fault)).copied().collect()
 }
 
-/// Returns the note for the verdicts on a scenario's runs; `None` if they can have no excluded fault.
-pub fn exclusion_note(scenario: &Scenario, runner: &dyn Runner) -> Option<String> {
-    note(scenario, "scenario", broken_assumptions(scenario, &exclusions_for(scenario, runner)))
-}
+impl Scenario {
+    /// Returns the note for the verdicts on a scenario's runs; `None` if they can have no excluded fault.
+    pub fn exclusion_note(&self, runner: &dyn Runner) -> Option<String> {
+        note(self, "scenario", broken_assumptions(self, &self.exclusions_for(runner)))
+    }
 
-/// Returns the note for a failing run that was shrunk. A fault that shrinking has removed is not its cause.
-pub fn shrunk_exclusion_note(found: &Scenario, shrunk: &Scenario, runner: &dyn Runner) -> Option<String> {
-    use ExcludedFault::{Crash, Duplicate, Loss, LossBetweenCorrect, Restart};
-    let (before, after) = (Faults::from_scenario(found), Faults::from_scenario(shrunk));
+    /// Returns the note for a failing run that was shrunk. A fault that shrinking has removed is not its cause.
+    pub fn shrunk_exclusion_note(&self, shrunk: &Scenario, runner: &dyn Runner) -> Option<String> {
+        use ExcludedFault::{Crash, Duplicate, Loss, LossBetweenCorrect, Restart};
+        let (before, after) = (Faults::from_scenario(self), Faults::from_scenario(shrunk));
 
-    // A schedule has steps for these faults. It can imitate the others, such as a pause, by the order of its steps.
-    let has_step = |fault| matches!(fault, Crash(_) | Restart(_) | Loss | LossBetweenCorrect | Duplicate);
-    let can_imitate = |fault| shrunk.plan.schedule.is_some() && !has_step(fault);
-    let remains = |fault| before.include(fault) && (can_imitate(fault) || after.include(fault));
+        // A schedule has steps for these faults. It can imitate the others, such as a pause, by the order of its steps.
+        let has_step = |fault| matches!(fault, Crash(_) | Restart(_) | Loss | LossBetweenCorrect | Duplicate);
+        let can_imitate = |fault| shrunk.plan.schedule.is_some() && !has_step(fault);
+        let remains = |fault| before.include(fault) && (can_imitate(fault) || after.include(fault));
 
-    let exclusions = exclusions_for(found, runner).into_iter();
-    note(found, "scenario", exclusions.filter(|exclusion| remains(exclusion.fault)).collect())
-}
+        let exclusions = self.exclusions_for(runner).into_iter();
+        note(self, "scenario", exclusions.filter(|exclusion| remains(exclusion.fault)).collect())
+    }
 
-/// Returns the note for the verdicts of a search; `None` if its bounds allow no excluded fault.
-pub fn search_exclusion_note(scenario: &Scenario, runner: &dyn Runner) -> Option<String> {
-    let promises = &scenario.exploration.wanted.always;
-    let is_watched = |name| promises.iter().any(|promise| promise.name() == name);
-    let exclusions = runner.exclusions().iter().filter(|exclusion| exclusion.only_for.is_none_or(is_watched));
-    let bounds = &scenario.exploration.bounds;
-    let searched = exclusions.filter(|exclusion| is_searched(&scenario.plan, bounds, exclusion.fault));
-    note(scenario, "search", searched.copied().collect())
-}
+    /// Returns the note for the verdicts of a search; `None` if its bounds allow no excluded fault.
+    pub fn search_exclusion_note(&self, runner: &dyn Runner) -> Option<String> {
+        let promises = &self.exploration.wanted.always;
+        let is_watched = |name| promises.iter().any(|promise| promise.name() == name);
+        let exclusions =
+            runner.protocol().exclusions.iter().filter(|exclusion| exclusion.only_for.is_none_or(is_watched));
+        let bounds = &self.exploration.bounds;
+        let searched = exclusions.filter(|exclusion| is_searched(&self.plan, bounds, exclusion.fault));
+        note(self, "search", searched.copied().collect())
+    }
 
-/// Returns whether the network or a fault can lose a message in some run of a scenario.
-pub fn can_lose_messages(scenario: &Scenario) -> bool {
-    Faults::from_scenario(scenario).loses(&[])
+    /// Returns whether the network or a fault can lose a message in some run of a scenario.
+    pub fn can_lose_messages(&self) -> bool {
+        Faults::from_scenario(self).loses(&[])
+    }
 }
 
 /// Writes one sentence for each guarantee that these exclusions limit.

@@ -27,9 +27,11 @@ pub enum Delays {
     Bounded,
 }
 
-/// Returns the content of the field `hunt`, if the scenario has it.
-pub fn hunt_limits(scenario: &Scenario) -> Option<HuntLimits> {
-    read_limits(&scenario.tree).ok().flatten()
+impl Scenario {
+    /// Returns the content of the field `hunt`, if the scenario has it.
+    pub fn hunt_limits(&self) -> Option<HuntLimits> {
+        read_limits(&self.tree).ok().flatten()
+    }
 }
 
 pub(super) fn read_limits(root: &Node) -> Checked<Option<HuntLimits>> {

@@ -13,10 +13,11 @@ use crate::exclusions::broken_assumptions;
 use crate::language::decode::decode_body;
 use crate::resolve::claims::check_functions;
 use crate::run::handlers::Handlers;
-use crate::run::prepared::{Claims, Quick, Turns, erased, quick};
+use crate::run::prepared::{Claims, erased};
 use crate::run::runner::Runner;
+use crate::run::running::{Quick, Turns, quick};
 use crate::text::diagnostic::Checked;
-use crate::{Diagnostic, Scenario, is_maelstrom, is_regression_test, syntax};
+use crate::{Diagnostic, Scenario, syntax};
 use pessimist_check::{Guaranteed, Measure};
 use pessimist_node::{
     Catalog, Cluster, ConfigCheck, Contract, Erased, ErasedConfig, Exclusion, Kinds, LeaderWords, Node, NodeId,
@@ -83,15 +84,17 @@ pub struct Declared {
 
 type ReadDeclared = dyn Fn(&syntax::Node) -> Checked<ErasedConfig> + Send + Sync;
 
-/// Adds a protocol whose settings, messages and timers are declared and do not follow from its type.
-pub fn with_declared<N: Node>(
-    mut registry: Registry,
-    name: &'static str,
-    declared: Arc<Declared>,
-    check: ConfigCheck<N>,
-) -> Registry {
-    registry.insert(Protocol { declared: Some(declared), ..Protocol::new::<N>(name, None, check) });
-    registry
+impl Registry {
+    /// Adds a protocol whose settings, messages and timers are declared and do not follow from its type.
+    pub fn with_declared<N: Node>(
+        mut self,
+        name: &'static str,
+        declared: Arc<Declared>,
+        check: ConfigCheck<N>,
+    ) -> Registry {
+        self.insert(Protocol { declared: Some(declared), ..Protocol::new::<N>(name, None, check) });
+        self
+    }
 }
 
 type ErasedCheck = dyn Fn(&ErasedConfig, &Cluster) -> Result<(), String> + Send + Sync;
@@ -113,24 +116,26 @@ pub enum Origin {
 /// The beginnings of the paths of our protocols' types and of their wrappers.
 const OUR_CRATES: [&str; 3] = ["pessimist_protocols::", "pessimist_node::", "pessimist::"];
 
-/// Returns the origin of the protocol with this name.
-pub fn origin_of(registry: &Registry, name: &str) -> Option<Origin> {
-    let protocol = registry.find(name)?;
-    // Our wrappers are generic, so a path into another crate can be anywhere in the name of the type.
-    let mut paths = protocol.node.split(['<', '>', ',', ' ']).filter(|path| !path.is_empty());
-    let is_ours = |path: &str| OUR_CRATES.iter().any(|name| path.starts_with(name));
-    Some(match protocol.declared {
-        Some(_) => Origin::Program,
-        None if paths.all(is_ours) => Origin::BuiltIn,
-        None => Origin::Crate,
-    })
-}
+impl Registry {
+    /// Returns the origin of the protocol with this name.
+    pub fn origin_of(&self, name: &str) -> Option<Origin> {
+        let protocol = self.find(name)?;
+        // Our wrappers are generic, so a path into another crate can be anywhere in the name of the type.
+        let mut paths = protocol.node.split(['<', '>', ',', ' ']).filter(|path| !path.is_empty());
+        let is_ours = |path: &str| OUR_CRATES.iter().any(|name| path.starts_with(name));
+        Some(match protocol.declared {
+            Some(_) => Origin::Program,
+            None if paths.all(is_ours) => Origin::BuiltIn,
+            None => Origin::Crate,
+        })
+    }
 
-/// Returns the servers among which the built-in clients of a program choose; `None` if the scenario has no such clients.
-pub fn servers_of_clients<'a>(registry: &Registry, scenario: &'a Scenario) -> Option<&'a [NodeId]> {
-    let protocol = registry.find(&scenario.protocol.name)?;
-    let config = (protocol.declared.as_deref()?.read)(&scenario.protocol.node).ok()?;
-    (protocol.contacts)(&config, &scenario.plan.cluster).ok()
+    /// Returns the servers among which the built-in clients of a program choose; `None` if the scenario has no such clients.
+    pub fn servers_of_clients<'a>(&self, scenario: &'a Scenario) -> Option<&'a [NodeId]> {
+        let protocol = self.find(&scenario.protocol.name)?;
+        let config = (protocol.declared.as_deref()?.read)(&scenario.protocol.node).ok()?;
+        (protocol.contacts)(&config, &scenario.plan.cluster).ok()
+    }
 }
 
 impl Protocol {
@@ -191,7 +196,7 @@ impl Protocol {
             vocabulary::check(known, scenario).map_err(|mistake| scenario.diagnostic(mistake))?;
         }
         // A fix may have removed a message that its regression test names.
-        if !is_regression_test(scenario) {
+        if !scenario.is_regression_test() {
             scenario.check_kinds(&messages, &self.timer_kinds())?;
         }
         scenario.check_contacts((self.contacts)(&config, &scenario.plan.cluster))?;
@@ -218,8 +223,8 @@ impl Protocol {
             invariants: scenario.exploration.invariants.clone(),
             goals: scenario.exploration.goal_conditions.clone(),
             keeps_messages: crate::resolve::explore::keeps_messages(&scenario.exploration.bounds),
-            is_maelstrom: is_maelstrom(scenario),
-            is_regression_test: is_regression_test(scenario),
+            is_maelstrom: scenario.is_maelstrom(),
+            is_regression_test: scenario.is_regression_test(),
             handlers: match &self.declared {
                 Some(declared) => declared.handlers.clone(),
                 None => Handlers::new(messages.clone(), self.timer_kinds()),

@@ -31,27 +31,29 @@ pub fn conditions_in(text: &str) -> Vec<(usize, String)> {
     conditions.into_iter().map(|(line, _, condition)| (line, condition)).collect()
 }
 
-/// Returns the scenario with one more node in a group. Its name is that of the group's last node, with the next free number.
-pub fn with_another_node(scenario: &Scenario, group: &str) -> Result<Scenario, Diagnostic> {
-    let cluster = &scenario.plan.cluster;
-    let Some(last) = cluster.group(group).last() else {
-        let groups = cluster.groups().iter().map(|group| group.name.as_str());
-        return Err(
-            scenario.diagnostic(Mistake::says(format!("this scenario has no group {group:?}")).one_of(group, groups))
-        );
-    };
-    let stem = cluster.name(*last).trim_end_matches(|letter: char| letter.is_ascii_digit());
-    let mut names = (cluster.group(group).len() + 1..).map(|number| format!("{stem}{number}"));
-    let name = names.find(|name| cluster.find(name).is_none()).expect("there are enough numbers");
-    let mut tree = scenario.tree.clone();
-    if let Some(Kind::Map(groups)) = tree.field_mut("cluster").map(|field| &mut field.value.kind)
-        && let Some((key, members)) =
-            groups.iter_mut().find(|(key, _)| matches!(&key.kind, Kind::Text(text) if text == group))
-        && let Kind::List(members) = &mut members.kind
-    {
-        members.push(Node { kind: Kind::Text(name), ..key.clone() });
+impl Scenario {
+    /// Returns the scenario with one more node in a group. Its name is that of the group's last node, with the next free number.
+    pub fn with_another_node(&self, group: &str) -> Result<Scenario, Diagnostic> {
+        let cluster = &self.plan.cluster;
+        let Some(last) = cluster.group(group).last() else {
+            let groups = cluster.groups().iter().map(|group| group.name.as_str());
+            return Err(
+                self.diagnostic(Mistake::says(format!("this scenario has no group {group:?}")).one_of(group, groups))
+            );
+        };
+        let stem = cluster.name(*last).trim_end_matches(|letter: char| letter.is_ascii_digit());
+        let mut names = (cluster.group(group).len() + 1..).map(|number| format!("{stem}{number}"));
+        let name = names.find(|name| cluster.find(name).is_none()).expect("there are enough numbers");
+        let mut tree = self.tree.clone();
+        if let Some(Kind::Map(groups)) = tree.field_mut("cluster").map(|field| &mut field.value.kind)
+            && let Some((key, members)) =
+                groups.iter_mut().find(|(key, _)| matches!(&key.kind, Kind::Text(text) if text == group))
+            && let Kind::List(members) = &mut members.kind
+        {
+            members.push(Node { kind: Kind::Text(name), ..key.clone() });
+        }
+        let mut larger = Scenario::parse(&self.name, &tree.pretty(), None)?;
+        larger.variant.clone_from(&self.variant);
+        Ok(larger)
     }
-    let mut larger = Scenario::parse(&scenario.name, &tree.pretty(), None)?;
-    larger.variant.clone_from(&scenario.variant);
-    Ok(larger)
 }

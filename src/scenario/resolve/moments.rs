@@ -44,25 +44,27 @@ pub fn check(names: &Names, moments: &At<Vec<At<MomentText>>>) -> Checked<()> {
     moments.value.iter().try_for_each(|moment| resolve(names, moment).map(drop))
 }
 
-/// Finds the moments of a scenario's `Moments` in its run, with `None` for an event that does not happen. Returns an empty list if the
-/// scenario names no moments.
-pub fn shown_moments(scenario: &Scenario, trace: &Trace) -> Vec<Option<ShownMoment>> {
-    let written = scenario.show.iter().find_map(|shown| match shown {
-        Shown::Moments(moments) => Some(&moments.value),
-        _ => None,
-    });
-    let names = Names::from_plan(&scenario.plan);
+impl Scenario {
+    /// Finds the moments of a scenario's `Moments` in its run, with `None` for an event that does not happen. Returns an empty list if the
+    /// scenario names no moments.
+    pub fn shown_moments(&self, trace: &Trace) -> Vec<Option<ShownMoment>> {
+        let written = self.show.iter().find_map(|shown| match shown {
+            Shown::Moments(moments) => Some(&moments.value),
+            _ => None,
+        });
+        let names = Names::from_plan(&self.plan);
 
-    let find = |moment: &At<MomentText>| match resolve(&names, moment).ok()? {
-        Wanted::Known(moment) => Some(moment),
-        Wanted::On { pattern, nth, after } => {
-            let mut matching = trace.ids().filter(|event| matches(&scenario.plan, trace, &pattern, *event));
-            let event = matching.nth(nth as usize - 1)?;
-            let later = |delay: SimSpan| ShownMoment::Time(later_by(trace.record(event).time().0, delay));
-            Some(after.map_or(ShownMoment::Event(event), later))
-        }
-    };
-    written.into_iter().flatten().map(find).collect()
+        let find = |moment: &At<MomentText>| match resolve(&names, moment).ok()? {
+            Wanted::Known(moment) => Some(moment),
+            Wanted::On { pattern, nth, after } => {
+                let mut matching = trace.ids().filter(|event| matches(&self.plan, trace, &pattern, *event));
+                let event = matching.nth(nth as usize - 1)?;
+                let later = |delay: SimSpan| ShownMoment::Time(later_by(trace.record(event).time().0, delay));
+                Some(after.map_or(ShownMoment::Event(event), later))
+            }
+        };
+        written.into_iter().flatten().map(find).collect()
+    }
 }
 
 /// Removes `Moments` from a scenario that may lose the entries whose labels it names.

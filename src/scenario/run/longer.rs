@@ -2,7 +2,7 @@
 
 use super::runner::{CheckedRun, Runner};
 use pessimist_check::{Judge, OperationHistory, timeout_of};
-use pessimist_kernel::{CalmSettings, Plan, StopReason, World, pending_messages, pending_waits, running_on};
+use pessimist_kernel::{CalmSettings, Plan, StopReason, World, running_on};
 use pessimist_node::{EventId, Node, SimSpan, SimTime};
 use std::cell::OnceCell;
 
@@ -65,13 +65,13 @@ pub fn events_to_go_on(events: u32) -> u32 {
 
 /// Returns the first time at which a timer, a message or the end of a fault is due that has been pending for half of a run.
 pub(super) fn old_wait<N: Node>(world: &World<N>, judge: &Judge) -> Option<SimTime> {
-    let waits = pending_waits(world).into_iter().filter(|(cause, _)| is_old(world, judge, *cause));
+    let waits = world.pending_waits().into_iter().filter(|(cause, _)| is_old(world, judge, *cause));
     waits.filter(|(cause, due)| !only_gives_up(judge, *cause, *due)).map(|(_, due)| due).min()
 }
 
 /// Returns the last arrival of the messages that have been in flight for half of a run.
 pub(super) fn slow_message<N: Node>(world: &World<N>, judge: &Judge) -> Option<SimTime> {
-    pending_messages(world).filter(|(send, _)| is_old(world, judge, *send)).map(|(_, due)| due).max()
+    world.pending_messages().filter(|(send, _)| is_old(world, judge, *send)).map(|(_, due)| due).max()
 }
 
 /// Returns whether an event is in the first half of a run: by its number, or because nothing has happened in the second half.

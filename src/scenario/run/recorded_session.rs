@@ -8,22 +8,17 @@
 use super::excerpt::{ChangeForm, Excerpt};
 use super::labels::Labels;
 use super::runner::{Failure, Progress, RecordedRun, Runner};
-use super::session::{self, Flight, Follower, Inside, Moment, NodePicture, Panic, Picture, Session};
+use super::session::{self, Flight, Follower, Moment, NodePicture, Panic, Picture, Session};
+use super::simulation::Simulation;
 use super::work::Work;
-use crate::{Diagnostic, Scenario, is_maelstrom};
-use pessimist_check::{
-    DamagedLine, Gap, Judge, Property, guaranteed, judge_of_service, mark_quiet, observed, run_details,
-    run_details_mut, set_guaranteed, set_maelstrom_rules, set_observed, set_skipped_faults, skipped_faults,
-    tells_of_code_failure,
-};
-use pessimist_condition::{Condition, Observed};
+use crate::{Diagnostic, Scenario};
+use pessimist_check::{DamagedLine, Gap, Judge, Property, RunDetails, judge_of_service, tells_of_code_failure};
 use pessimist_explain::{
-    CausalStep, Chart, ChartRequest, History, Replayer, Role, Status, StatusChange, Tape, Transition, chart,
+    Chart, ChartRequest, History, Replayer, Role, Status, StatusChange, Tape, Transition, chart,
 };
-use pessimist_kernel::{RuleId, StopReason};
+use pessimist_kernel::StopReason;
 use pessimist_node::{
-    AnyValue, Badge, Cluster, EventId, Fact, HandlerFailure, KeptStep, LocalTime, NodeId, ProgramFailure, SharedSort,
-    SimTime,
+    AnyValue, Badge, Cluster, EventId, Fact, HandlerFailure, LocalTime, NodeId, ProgramFailure, SharedSort, SimTime,
 };
 use pessimist_trace::{
     Change, Comparison, Content, Departure, Digest, Entry, EventKind, Lines, RecordedError, Recorder, Trace,
@@ -153,10 +148,9 @@ fn recorded(
 ) -> Result<RecordedRun, TraceMistake> {
     let cluster = &scenario.plan.cluster;
     let repeated = again.as_ref().filter(|_| matches!(rerun, Rerun::Same));
-    let formulas = repeated.map(|opened| observed(&opened.judge).to_vec()).unwrap_or_default();
-    let skipped = repeated.map(|opened| skipped_faults(&opened.judge).to_vec()).unwrap_or_default();
-    let held_up = repeated.map(|opened| run_details(&opened.judge).held_up.clone()).unwrap_or_default();
-    let guaranteed = again.as_ref().map(|opened| guaranteed(&opened.judge).clone()).unwrap_or_default();
+    let formulas = repeated.map(|opened| opened.judge.observed().to_vec()).unwrap_or_default();
+    let details = repeated.map(|opened| opened.judge.details().clone()).unwrap_or_default();
+    let guaranteed = again.as_ref().map(|opened| opened.judge.guaranteed().clone()).unwrap_or_default();
     let again = again.map(|opened| opened.session);
     let same = match rerun {
         Rerun::Same => file.events() as u32,
@@ -165,10 +159,8 @@ fn recorded(
     };
     let mut recorder = Recorder::new(cluster.clone(), Lines::None);
     let mut judge = Judge::new(cluster.clone()).following(&scenario.conditions());
-    set_maelstrom_rules(&mut judge, is_maelstrom(scenario));
-    set_guaranteed(&mut judge, guaranteed);
-    set_skipped_faults(&mut judge, skipped);
-    run_details_mut(&mut judge).held_up = held_up;
+    judge.set_maelstrom_rules(scenario.is_maelstrom());
+    judge.set_guaranteed(guaranteed);
     let mut labels = Labels::new(&scenario.plan);
     let mut complete = |id: EventId, entry: &mut Entry| {
         let known = again.as_ref().map(|again| again.trace()).filter(|_| id.0 < same);
@@ -184,7 +176,7 @@ fn recorded(
         known.unwrap_or(guess)
     };
     file.play(cluster, &mut complete, &mut (&mut recorder, &mut judge))?;
-    set_observed(&mut judge, formulas);
+    judge.set_observed(formulas);
     let mut trace = recorder.trace;
     trace.shrink();
     let end = file.footer().map(|footer| SimTime(footer.end));
@@ -207,11 +199,12 @@ fn recorded(
         end,
         panic: recorded_panic(file),
     };
-    if session.panic.is_some() {
-        run_details_mut(&mut judge).code_has_failed = true;
-    } else if session.over == StopReason::Quiet {
-        mark_quiet(&mut judge);
-    }
+
+    // The repeated run may have gone on after the trace, so its last moment says nothing.
+    let RunDetails { skipped_faults, held_up, .. } = details;
+    let code_has_failed = session.panic.is_some();
+    let is_quiet = !code_has_failed && session.over == StopReason::Quiet;
+    judge.end_run(RunDetails { is_quiet, code_has_failed, skipped_faults, held_up, ..RunDetails::default() });
     Ok(RecordedRun { session: Box::new(session), judge })
 }
 
@@ -238,22 +231,26 @@ pub fn logged_scenario(
     Ok(scenario)
 }
 
-/// Returns whether a scenario stands for the log of a service. Then its seed and its network mean nothing.
-pub fn is_logged(scenario: &Scenario) -> bool {
-    scenario.protocol.name == LOGGED
+impl Scenario {
+    /// Returns whether a scenario stands for the log of a service. Then its seed and its network mean nothing.
+    pub fn is_logged(&self) -> bool {
+        self.protocol.name == LOGGED
+    }
 }
 
 /// The name of the protocol in a scenario that stands for an unreadable one. No text can give this name.
 const UNREAD: &str = "a scenario that cannot be read";
 
-/// Marks a scenario as a substitute for the unreadable scenario of a trace.
-pub fn mark_unread(scenario: &mut Scenario) {
-    scenario.protocol.name = UNREAD.to_owned();
-}
+impl Scenario {
+    /// Marks a scenario as a substitute for the unreadable scenario of a trace.
+    pub fn mark_unread(&mut self) {
+        self.protocol.name = UNREAD.to_owned();
+    }
 
-/// Returns whether a scenario stands for an unreadable one. Then its network and its disks are only defaults.
-pub fn is_unread(scenario: &Scenario) -> bool {
-    scenario.protocol.name == UNREAD
+    /// Returns whether a scenario stands for an unreadable one. Then its network and its disks are only defaults.
+    pub fn is_unread(&self) -> bool {
+        self.protocol.name == UNREAD
+    }
 }
 
 /// Records and judges the events of a service. Their times count from `origin`.
@@ -391,14 +388,6 @@ impl Session for RecordedSession {
         &self.moments
     }
 
-    fn observe(&mut self, condition: &Arc<Condition>) -> Option<Observed> {
-        self.again(self.trace.ids().next_back()?)?.observe(condition)
-    }
-
-    fn applied(&self, _: RuleId) -> u32 {
-        0
-    }
-
     fn picture(&mut self, at: EventId) -> Picture {
         if let Some(again) = self.again(at) {
             return again.picture(at);
@@ -431,14 +420,6 @@ impl Session for RecordedSession {
         self.history.status(node, at).is_up.then(|| Tree::Word(self.no_state.clone()))
     }
 
-    fn whole_state(&mut self, at: EventId, node: NodeId) -> Option<Tree> {
-        self.again(at)?.whole_state(at, node)
-    }
-
-    fn knowledge(&mut self, at: EventId) -> Vec<Vec<String>> {
-        self.again(at).map_or_else(Vec::new, |again| again.knowledge(at))
-    }
-
     fn changes(&mut self, at: EventId) -> Vec<Change> {
         self.again(at).map_or_else(Vec::new, |again| again.changes(at))
     }
@@ -460,10 +441,6 @@ impl Session for RecordedSession {
         }
     }
 
-    fn why(&mut self, event: EventId) -> Vec<CausalStep> {
-        self.chart(ChartRequest::new(event)).main_steps()
-    }
-
     fn chart(&mut self, request: ChartRequest) -> Chart {
         // If the run can be repeated to its end, it can also be judged, and repeated without its faults.
         let length = self.trace.len();
@@ -476,14 +453,6 @@ impl Session for RecordedSession {
 
     fn replayer(&mut self) -> Option<&mut dyn Replayer> {
         Some(self)
-    }
-
-    fn whole_tape(&self) -> Option<Arc<dyn Tape>> {
-        let length = self.trace.len();
-        self.again
-            .as_ref()
-            .filter(|again| self.states_until as usize >= length && again.trace().len() == length)?
-            .whole_tape()
     }
 
     fn follow(&mut self, follower: &mut Follower<'_>) {
@@ -505,16 +474,18 @@ impl Session for RecordedSession {
         }
     }
 
+    fn simulation(&mut self, at: EventId) -> Option<&mut dyn Simulation> {
+        self.again(at)?.simulation(at)
+    }
+
+    fn whole_simulation(&self) -> Option<&dyn Simulation> {
+        let (again, length) = (self.again.as_ref()?, self.trace.len());
+        let is_same = self.states_until as usize >= length && again.trace().len() == length;
+        again.whole_simulation().filter(|_| is_same)
+    }
+
     fn events_with_states(&self) -> u32 {
         self.states_until
-    }
-
-    fn program_steps(&mut self, events: Range<u32>) -> Vec<KeptStep> {
-        self.again.as_mut().map_or(Vec::new(), |again| again.program_steps(events))
-    }
-
-    fn inside(&mut self, at: EventId, node: NodeId) -> Option<Inside> {
-        self.again(at)?.inside(at, node)
     }
 
     fn contents(&mut self, at: EventId, sends: &[EventId]) -> Vec<Option<Tree>> {
@@ -553,7 +524,7 @@ impl Replayer for RecordedSession {
     }
 
     fn tape(&mut self, _: EventId) -> Option<Arc<dyn Tape>> {
-        self.whole_tape()
+        self.whole_simulation()?.whole_tape()
     }
 }
 

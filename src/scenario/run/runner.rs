@@ -2,16 +2,20 @@
 //!
 //! A panic of a protocol's code, which may be a student's, is such a result. It is caught, and not printed when it happens.
 
+use super::ending::Ended;
 use super::live::LiveRun;
 use super::model::Model;
-use super::session::Session;
+use super::protocol_info::ProtocolInfo;
+use super::scripts::Scripts;
+use super::session::{Panic, Session};
 use super::steered::SteeredRun;
 use super::turns::Resume;
+use super::watchers::Beside;
 use pessimist_check::watch::Wanted;
-use pessimist_check::{Feature, Judge, Measures, Traffic};
+use pessimist_check::{Feature, Judge, Measures, Meter, Traffic};
 use pessimist_kernel::search::{Bounds, NoSpace, Space};
-use pessimist_kernel::{Act, CalmSettings, Footprint, Plan, Script, StopReason, Stuck, Taken};
-use pessimist_node::{Contract, EventId, Exclusion, HandlerFailure, SimSpan, SimTime, catch_failure};
+use pessimist_kernel::{CalmSettings, Plan, StopReason, Stuck};
+use pessimist_node::{EventId, HandlerFailure, SimTime, catch_failure};
 use pessimist_trace::Lines;
 use std::cell::{Cell, RefCell};
 use std::panic::{PanicHookInfo, set_hook, take_hook};
@@ -21,110 +25,78 @@ use std::sync::Once;
 ///
 /// Only the registry makes runners: other crates cannot implement this trait.
 pub trait Runner: Sealed + Send + Sync {
-    /// Runs the scenario and keeps the whole run for inspection.
-    ///
-    /// `progress` is called every few events with the number of events and the true time. If it returns
-    /// false, the run is interrupted.
-    fn open(&self, seed: u64, lines: Lines, progress: &mut Progress<'_>) -> Result<RecordedRun, Failure>;
-
-    /// Runs like [`Runner::open`], but also keeps a run in which the protocol's code panics, up to the event that
-    /// caused the panic: see [`Session::panic`].
-    fn open_to_panic(&self, seed: u64, lines: Lines, progress: &mut Progress<'_>) -> Result<RecordedRun, Failure>;
+    /// Returns what is known about the protocol.
+    fn protocol(&self) -> &ProtocolInfo;
 
     /// Runs the scenario and keeps only what a verdict needs.
     fn judge(&self, seed: u64) -> Result<CheckedRun, Failure>;
 
+    /// Like [`Runner::judge`], with a second observer.
+    fn watch(&self, seed: u64, beside: Beside) -> Result<Ended, Failure>;
+
+    /// Runs the scenario and collects the kinds of states and faults that the run reached.
+    fn cover(&self, seed: u64) -> Result<(CheckedRun, Vec<Feature>), Failure>;
+
+    /// Runs the scenario and keeps the whole run for inspection. If the protocol's code panics, the run ends with the event that
+    /// caused that: see [`Session::panic`].
+    ///
+    /// `progress` is called every few events with the number of events and the true time. If it returns false, the run is interrupted.
+    fn open_to_panic(&self, seed: u64, lines: Lines, progress: &mut Progress<'_>) -> Result<RecordedRun, Failure>;
+
     /// Begins a run like that of [`Runner::judge`] which can take turns with others. `None` if this runner's runs cannot.
-    #[doc(hidden)]
     fn begin(&self, seed: u64) -> Option<Resume>;
 
     /// Begins a run that goes on piece by piece.
-    #[doc(hidden)]
     fn live(&self, seed: u64) -> Box<dyn LiveRun>;
 
     /// Begins a run that a hunt steers.
-    #[doc(hidden)]
     fn steered(&self, seed: u64) -> Box<dyn SteeredRun>;
 
     /// Runs the steps up to the one with the event `last`, and then a calm end. With `only_end`, conditions are judged only in the last
     /// state, which is much faster. Returns `None` if the run fails.
-    #[doc(hidden)]
     fn judge_calmly(&self, seed: u64, last: EventId, end: CalmSettings, only_end: bool) -> Option<CheckedRun>;
+
+    /// Returns the runs that follow a script instead of the clock.
+    fn scripts(&self) -> &dyn Scripts;
 
     /// Returns the space of all orders in which events can happen in the scenario's small model, and watches for
     /// `wanted`.
     fn space(&self, bounds: &Bounds, wanted: &Wanted) -> Result<Box<dyn Space>, NoSpace>;
 
     /// Returns the steps of single nodes, for proofs.
-    #[doc(hidden)]
     fn model(&self, bounds: &Bounds) -> Result<Box<dyn Model>, NoSpace>;
 
-    /// Returns whether each run starts processes of the operating system, which makes it slow.
-    #[doc(hidden)]
-    fn starts_processes(&self) -> bool;
-
-    /// Returns whether the protocol's notes include what its code prints.
-    #[doc(hidden)]
-    fn prints_notes(&self) -> bool;
-
-    /// Returns the boxes of rules that the protocol follows with these settings; none if it does not declare them.
-    #[doc(hidden)]
-    fn contracts(&self) -> &[Contract];
-
-    /// Returns the faults that the protocol's essay excludes with these settings.
-    #[doc(hidden)]
-    fn exclusions(&self) -> &[Exclusion];
-
-    /// Returns the names of the protocol's condition functions that the scenario does not use.
-    #[doc(hidden)]
-    fn unused_conditions(&self) -> Vec<&'static str>;
-
     /// Returns a runner whose judged and steered runs also note the handlers that they never call, as [`Runner::cover`] does.
-    #[doc(hidden)]
     fn noting_handlers(&self) -> Box<dyn Runner>;
 
     /// Returns a runner whose program checks the copies of its states with this seed, in place of the scenario's own.
-    #[doc(hidden)]
     fn checking_copies(&self, seed: u64) -> Box<dyn Runner>;
 
     /// Returns a runner for the same protocol and configuration with another plan.
     fn replanned(&self, plan: Plan) -> Box<dyn Runner>;
+}
 
-    /// Runs the scenario and records its events as a script.
-    fn script(&self, seed: u64) -> Result<Script, Failure>;
+impl dyn Runner + '_ {
+    /// Like [`Runner::open_to_panic`], but a panic of the protocol's code is a failure.
+    pub fn open(&self, seed: u64, lines: Lines, progress: &mut Progress<'_>) -> Result<RecordedRun, Failure> {
+        let opened = self.open_to_panic(seed, lines, progress)?;
+        opened.session.panic().map(Panic::as_failure).map_or(Ok(opened), Err)
+    }
 
-    /// Plays a script instead of the scenario's schedule, and skips cues that cannot happen. The run ends
-    /// [quiet](StopReason::Quiet) if nothing more would happen without a fault, assuming that all messages in flight are
-    /// lost.
-    fn rehearse(&self, seed: u64, script: &Script) -> Result<(CheckedRun, Taken), Failure>;
-
-    /// Plays a script, and then lets the cluster [come to rest](pessimist_kernel::World::come_to_rest). This shows whether the protocol
-    /// would still repair what is wrong at the end of the script.
-    fn rehearse_to_rest(&self, seed: u64, script: &Script, loses_messages: bool) -> Result<CheckedRun, Failure>;
-
-    /// Plays a script. Returns the events that could also have happened without a fault, before each cue and after
-    /// the last one.
-    fn openings(&self, seed: u64, script: &Script) -> Result<Vec<Vec<Act>>, Failure>;
-
-    /// Replays a script, and returns the effects of each of its events. Returns `None` if the protocol's code panics.
-    #[doc(hidden)]
-    fn footprints(&self, seed: u64, script: &Script) -> Option<Vec<Footprint>>;
-
-    /// Runs the scenario and computes its measures. This takes longer than [`Runner::judge`], because every message
-    /// is measured.
-    fn measure(&self, seed: u64) -> Result<(CheckedRun, Measures), Failure>;
+    /// Runs the scenario and computes its measures. This takes longer than [`Runner::judge`], because every message is measured.
+    pub fn measure(&self, seed: u64) -> Result<(CheckedRun, Measures), Failure> {
+        let Ended { run, beside } = self.watch(seed, Beside::Meter(Meter::default()))?;
+        let Beside::Meter(meter) = beside else { unreachable!("a run keeps its observer") };
+        let measures = Measures::of_run(&run.judge, &meter, run.end);
+        Ok((run, measures))
+    }
 
     /// Runs the scenario and measures the traffic between each two nodes.
-    fn measure_traffic(&self, seed: u64) -> Result<(CheckedRun, Traffic), Failure>;
-
-    /// Runs the scenario and collects the kinds of states and faults that the run reached.
-    fn cover(&self, seed: u64) -> Result<(CheckedRun, Vec<Feature>), Failure>;
-
-    /// Returns the kinds of the protocol's messages.
-    fn messages(&self) -> Vec<&'static str>;
-
-    /// Returns the protocol's settings that are durations, each with its name.
-    fn durations(&self) -> Vec<(String, SimSpan)>;
+    pub fn measure_traffic(&self, seed: u64) -> Result<(CheckedRun, Traffic), Failure> {
+        let Ended { run, beside } = self.watch(seed, Beside::Traffic(Traffic::default()))?;
+        let Beside::Traffic(traffic) = beside else { unreachable!("a run keeps its observer") };
+        Ok((run, traffic))
+    }
 }
 
 /// Keeps other crates from implementing [`Runner`], because they cannot name this trait. So `Runner` can get further methods.

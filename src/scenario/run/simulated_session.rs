@@ -7,6 +7,7 @@
 //!
 //! Checkpoints do not contain the judge: the event of the first violation gives the state of a promise at any moment.
 
+mod recording;
 mod replayer;
 mod rules;
 
@@ -15,40 +16,23 @@ use super::formulas::{NameCheck, Observer};
 use super::located::{Located, earlier_siblings, method_for};
 use super::needed::Findings;
 use super::prepared::Claims;
-use super::runner::{Failure, caught, last_location};
+use super::runner::{Failure, caught};
 use super::session::{Countdown, Flight, Follower, Inside, Moment, NodePicture, Panic, Picture, Session, Status};
+use super::simulation::Simulation;
 use super::states::disk_phrases;
 use super::work::Work;
 use pessimist_check::Claim;
 use pessimist_condition::{Condition, Observed};
-use pessimist_explain::{CausalStep, Chart, ChartRequest, Replayer, Tape, chart, why};
-use pessimist_kernel::{
-    CLIENTS, InFlight, OutcomeLog, Plan, RuleId, StopReason, Stuck, World, has_held_message, held_events, kept_steps,
-    lease_period, located_places, pending_count, running_timers, start_keeping_steps, start_locating,
-};
+use pessimist_explain::{Chart, ChartRequest, Replayer, Tape, chart};
+use pessimist_kernel::{CLIENTS, InFlight, OutcomeLog, RuleId, StopReason, World};
 use pessimist_node::{
-    AppliedRule, Badge, Cluster, Event, EventId, HandlerFailure, KeptStep, Kinds, Move, Node, NodeId, Rule, RuleBox,
-    RuleUse, SimTime, Sink, SourceLine, StepPlaces, What,
+    AppliedRule, Badge, Cluster, Event, EventId, KeptStep, Kinds, Move, Node, NodeId, Rule, RuleBox, RuleUse,
+    SimTime, Sink, SourceLine, StepPlaces, What,
 };
-use pessimist_trace::{Change, EventKind, Lines, Recorder, Trace, Tree, changes, outline_of, tree_of};
+use pessimist_trace::{Change, EventKind, Trace, Tree, changes, outline_of, tree_of};
 use serde::Serialize;
 use std::ops::Range;
 use std::sync::{Arc, OnceLock};
-
-/// Number of events between two checkpoints of a long run: our choice, about two milliseconds of running.
-const CHECKPOINT_EVERY: u32 = 4096;
-
-/// The same number at the start of a run, so that a step back in a lesson is quick without optimisation too. It doubles whenever there are
-/// as many checkpoints as the second number.
-const AT_FIRST: (u32, usize) = (512, 64);
-
-/// Maximum number of checkpoints. At this number every other one is dropped and the distance between them doubles.
-/// Each holds the pointers of all logs, so without a limit the memory would grow with the square of the run's length.
-/// Tests have a small limit, which their short runs reach.
-const CHECKPOINTS: usize = if cfg!(test) { 2 } else { 512 };
-
-/// Number of events between two reports of progress: our choice, so that even a slow program is stopped soon.
-const REPORT_EVERY: u32 = 32;
 
 pub struct Run<N: Node> {
     trace: Arc<Trace>,
@@ -80,144 +64,22 @@ pub struct Run<N: Node> {
     pub(super) false_conditions: Vec<(EventId, Claim)>,
     /// The step after which no calm end has met a claim, if it is known.
     critical: Option<EventId>,
-    /// The check for names in formulas, if the runner has one.
-    pub(super) names: Option<NameCheck>,
+    /// The check for names in formulas.
+    names: NameCheck,
     pub(super) claims: Claims,
     /// Receives the progress of explanations and of formulas.
     work: Arc<Work>,
 }
 
 impl<N: Node> Run<N> {
-    /// Runs a plan to its end. `also` observes the run together with the recorder.
-    ///
-    /// `progress` is called every few events with the number of events and the true time. If it returns
-    /// false, the run is interrupted and `None` is returned.
-    pub fn new(
-        plan: Arc<Plan>,
-        config: N::Config,
-        lines: Lines,
-        also: &mut dyn Sink<N>,
-        progress: &mut dyn FnMut(u32, SimTime) -> bool,
-    ) -> Result<Option<Self>, std::io::Error> {
-        Run::by(plan, config, lines, also, progress, |step| Ok(step()))
-    }
-
-    /// Runs like [`Run::new`], but a panic of the protocol's code ends the run and is kept: see [`Session::panic`].
-    pub(super) fn to_panic(
-        plan: Arc<Plan>,
-        config: N::Config,
-        lines: Lines,
-        also: &mut dyn Sink<N>,
-        progress: &mut dyn FnMut(u32, SimTime) -> bool,
-    ) -> Result<Option<Self>, std::io::Error> {
-        Run::by(plan, config, lines, also, progress, |step| caught(step))
-    }
-
-    /// Runs a plan to its end. `take` executes each step.
-    fn by(
-        plan: Arc<Plan>,
-        config: N::Config,
-        lines: Lines,
-        also: &mut dyn Sink<N>,
-        progress: &mut dyn FnMut(u32, SimTime) -> bool,
-        take: impl Fn(&mut dyn FnMut() -> Option<StopReason>) -> Result<Option<StopReason>, Failure>,
-    ) -> Result<Option<Self>, std::io::Error> {
-        let mut world = World::<N>::new(plan, config.clone());
-        world.keep_record();
-        let mut recorder = Recorder::new(world.cluster().clone(), lines);
-        let mut steps = Vec::new();
-        let mut checkpoints = vec![world.checkpoint()];
-        let mut panic = None;
-        let (mut every, mut reported) = (AT_FIRST.0, 0);
-        let over = loop {
-            let first = world.events();
-            if first - reported >= REPORT_EVERY {
-                reported = first;
-                if !progress(first, world.now()) {
-                    return Ok(None);
-                }
-            }
-            // A checkpoint copies all pending messages, so a run with very many of them gets fewer checkpoints.
-            if first - checkpoints.last().map_or(0, World::events) >= every.max(pending_count(&world) as u32) {
-                let most = if every < CHECKPOINT_EVERY { AT_FIRST.1.min(CHECKPOINTS) } else { CHECKPOINTS };
-                if checkpoints.len() == most {
-                    let mut index = 0;
-                    checkpoints.retain(|_| {
-                        index += 1;
-                        index % 2 == 1
-                    });
-                    every *= 2;
-                }
-                checkpoints.push(world.checkpoint());
-            }
-            let mut both = (&mut recorder, &mut *also);
-            let over = take(&mut || world.step(&mut (&mut both as &mut dyn Sink<N>))).unwrap_or_else(|failure| {
-                panic = Some(failure);
-                Some(StopReason::Quiet)
-            });
-            if world.events() > first {
-                steps.push(first);
-            }
-            if let Some(over) = over {
-                break over;
-            }
-        };
-        recorder.take_failure().map_or(Ok(()), Err)?;
-        let (digest, message_bytes) = (recorder.digest(), recorder.message_bytes());
-        let moment = |&(question, time, before)| Moment { question, time, before };
-        let moments = recorder.moments.iter().map(moment).collect();
-        let mut trace = recorder.trace;
-        trace.shrink();
-        let panic = panic.map(|failure| Panic {
-            event: EventId((trace.len() as u32).saturating_sub(1)),
-            failure: match failure {
-                Failure::Panicked(failure) => failure,
-                other => HandlerFailure::Panic(other.to_string()),
-            },
-            place: last_location(),
-        });
-        let record = Arc::new(world.take_record());
-        let mut run = Run {
-            trace: Arc::new(trace),
-            config,
-            moments,
-            over,
-            panic,
-            digest,
-            message_bytes,
-            steps: steps.into(),
-            record,
-            here: checkpoints[0].clone(),
-            before: checkpoints[0].clone(),
-            inspected: usize::MAX,
-            findings: None,
-            tape: Arc::default(),
-            false_conditions: Vec::new(),
-            critical: None,
-            names: None,
-            claims: Claims::default(),
-            work: Arc::default(),
-            last: world.checkpoint(),
-            checkpoints: checkpoints.into(),
-            every,
-        };
-        run.here.resume(&run.record);
-        Ok(Some(run))
-    }
-
-    pub(super) fn last(&self) -> &World<N> {
-        &self.last
-    }
-
     /// Repeats the run for an observer of formulas, and returns its results.
-    pub(super) fn observed_by(&self, mut observer: Observer) -> Vec<Observed> {
+    fn observed_by(&self, mut observer: Observer) -> Vec<Observed> {
         let mut world = self.checkpoint_before(0);
         while world.events() < self.whole_events() && self.work.reach(world.events()) {
             world.step(&mut (&mut observer as &mut dyn Sink<N>));
             observer.look(&world, &self.config);
         }
-        let names = self.names.clone().unwrap_or_else(|| NameCheck::new(N::Msg::kinds()));
-        observer.results(&names, &world, &self.config)
+        observer.results(&self.names, &world, &self.config)
     }
 
     /// Returns the number of events without those of a step that panicked.
@@ -270,12 +132,12 @@ impl<N: Node> Run<N> {
         let method = method_for(&self.trace, handled)?;
         self.seek(handled, &mut ());
         let mut world = self.before.clone();
-        start_locating(&mut world, handled);
+        world.start_locating(handled);
         let ended =
             caught(
                 || while world.events() <= handled.0 && world.step(&mut (&mut () as &mut dyn Sink<N>)).is_none() {},
             );
-        let mut places = located_places(world);
+        let mut places = world.located_places();
         if places.missing.is_none() && places.files.is_empty() {
             places.handler.get_or_insert_with(|| method.to_owned());
             let panic = self.panic.as_ref().filter(|panic| ended.is_err() && panic.event == handled);
@@ -288,7 +150,7 @@ impl<N: Node> Run<N> {
     /// The effects that wait are the last ones of their handlers.
     fn requester_of_held(&mut self, synced: EventId, at: EventId) -> Option<(EventId, usize)> {
         self.seek(synced, &mut ());
-        let held = held_events(&self.before, self.trace.node(synced)?, self.trace.record(synced).cause()?);
+        let held = self.before.held_events(self.trace.node(synced)?, self.trace.record(synced).cause()?);
         let rest = held.get(earlier_siblings(&self.trace, synced, at)..)?;
         let handled = *rest.first()?;
         Some((handled, rest.iter().filter(|by| **by == handled).count()))
@@ -312,10 +174,6 @@ impl<N: Node> Session for Run<N> {
         self.over
     }
 
-    fn stuck(&self) -> Option<&Stuck> {
-        self.last.stuck()
-    }
-
     fn panic(&self) -> Option<&Panic> {
         self.panic.as_ref()
     }
@@ -328,26 +186,8 @@ impl<N: Node> Session for Run<N> {
         self.digest.as_deref()
     }
 
-    fn message_bytes(&self) -> Option<u64> {
-        self.message_bytes
-    }
-
     fn moments(&self) -> &[Moment] {
         &self.moments
-    }
-
-    fn applied(&self, rule: RuleId) -> u32 {
-        self.last.applied(rule)
-    }
-
-    fn lost_writes(&mut self, crash: EventId, node: NodeId) -> usize {
-        self.seek(crash, &mut ());
-        self.here.lost_writes(node)
-    }
-
-    fn disk_phrases(&mut self, at: EventId, node: NodeId) -> Vec<String> {
-        self.seek(at, &mut ());
-        disk_phrases::<N>(node, self.here.platter(node), &self.config, self.here.cluster())
     }
 
     fn picture(&mut self, at: EventId) -> Picture {
@@ -374,22 +214,6 @@ impl<N: Node> Session for Run<N> {
         self.here.node(node).map(|state| outline_of(state, self.here.cluster()))
     }
 
-    fn whole_state(&mut self, at: EventId, node: NodeId) -> Option<Tree> {
-        self.seek(at, &mut ());
-        self.here.node(node).map(|state| tree_of(state, self.here.cluster()))
-    }
-
-    fn knowledge(&mut self, at: EventId) -> Vec<Vec<String>> {
-        self.seek(at, &mut ());
-        let cluster = self.here.cluster();
-        cluster.ids().map(|id| self.here.node(id).map_or_else(Vec::new, |node| (node, cluster).knows())).collect()
-    }
-
-    fn moves(&mut self, at: EventId, node: NodeId) -> Vec<Move> {
-        self.seek(at, &mut ());
-        self.here.node(node).map_or_else(Vec::new, |state| state.moves(node, self.here.cluster()))
-    }
-
     fn changes(&mut self, at: EventId) -> Vec<Change> {
         let Some(node) = self.trace.node(at) else { return Vec::new() };
         self.seek(at, &mut ());
@@ -413,11 +237,6 @@ impl<N: Node> Session for Run<N> {
         catcher.message
     }
 
-    fn why(&mut self, event: EventId) -> Vec<CausalStep> {
-        let trace = self.trace.clone();
-        why(&trace, event, self)
-    }
-
     fn chart(&mut self, request: ChartRequest) -> Chart {
         chart(&self.trace.clone(), request, self)
     }
@@ -426,49 +245,12 @@ impl<N: Node> Session for Run<N> {
         Some(self)
     }
 
-    fn whole_tape(&self) -> Option<Arc<dyn Tape>> {
-        let is_possible = self.whole_events() <= replayer::TAPE && !N::starts_processes(&self.config);
-        is_possible.then(|| self.tape.get_or_init(|| self.record_tape(0..self.whole_events())).clone())
-    }
-
     fn follow(&mut self, follower: &mut Follower<'_>) {
         let mut following = Following { cluster: self.trace.cluster().clone(), follower };
         let mut world = self.checkpoint_before(0);
         while world.events() < self.whole_events() && self.work.reach(world.events()) {
             world.step(&mut (&mut following as &mut dyn Sink<N>));
         }
-    }
-
-    fn observe(&mut self, condition: &Arc<Condition>) -> Option<Observed> {
-        let observer = Observer::new(self.trace.cluster(), vec![condition.clone()], self.claims.keeps_messages);
-        let mut observed = self.observed_by(observer).pop()?;
-        for change in observed.steps.iter_mut().flatten() {
-            change.event = EventId(self.steps[self.step_of(change.event)]);
-        }
-        Some(observed)
-    }
-
-    fn inside(&mut self, at: EventId, node: NodeId) -> Option<Inside> {
-        self.seek(at, &mut ());
-        let world = &self.here;
-        let state = world.node(node)?;
-        let timer = |(timer, set, until): (&N::Timer, EventId, SimTime)| Countdown {
-            name: timer.kind().to_owned(),
-            from: self.trace.record(set).time(),
-            until,
-        };
-        let is_client = world.cluster().group_of(node).name == CLIENTS;
-        let lease = state.lease(world.cluster()).and_then(|lease| {
-            let (from, until) = lease_period(world, node, &lease)?;
-            Some((Countdown { name: lease.name, from, until }, lease.length))
-        });
-        Some(Inside {
-            badge: state.badge(),
-            phrases: state.knows(world.cluster()),
-            timers: if is_client { Vec::new() } else { running_timers(world, node).map(timer).collect() },
-            lease,
-            log: state.guessed_log(),
-        })
     }
 
     fn contents(&mut self, at: EventId, sends: &[EventId]) -> Vec<Option<Tree>> {
@@ -501,78 +283,16 @@ impl<N: Node> Session for Run<N> {
         excerpter.excerpt
     }
 
-    fn locate(&mut self, at: EventId) -> Option<Located> {
-        let record = self.trace.get(at)?;
-        match (record.kind(), record.cause()) {
-            (EventKind::Lost | EventKind::SyncDone, cause) => self.locate(cause?),
-            (EventKind::Send | EventKind::Fact, Some(cause))
-                if self.trace.record(cause).kind() == EventKind::SyncDone =>
-            {
-                self.locate_held(cause, at)
-            }
-            (EventKind::Send | EventKind::Fact, Some(handled)) => {
-                let places = self.places(handled)?;
-                let effect = places.events.get(earlier_siblings(&self.trace, handled, at)).copied();
-                Some(Located { handled, effect, places })
-            }
-            _ => Some(Located { handled: at, effect: None, places: self.places(at)? }),
-        }
+    fn simulation(&mut self, _: EventId) -> Option<&mut dyn Simulation> {
+        Some(self)
+    }
+
+    fn whole_simulation(&self) -> Option<&dyn Simulation> {
+        Some(self)
     }
 
     fn events_with_states(&self) -> u32 {
         self.trace.len() as u32
-    }
-
-    fn waits_for_sync(&self, step: EventId) -> bool {
-        self.trace.node(step).is_some_and(|node| has_held_message(&self.last, node, step))
-    }
-
-    fn program_steps(&mut self, events: Range<u32>) -> Vec<KeptStep> {
-        let end = events.end.min(self.trace.len() as u32);
-        let mut world = self.checkpoint_before(events.start);
-        start_keeping_steps(&mut world, events);
-
-        // The step in which the protocol fails is kept too.
-        let repeated = caught(|| {
-            while world.events() < end && self.work.reach(world.events()) {
-                if world.step(&mut (&mut () as &mut dyn Sink<N>)).is_some() {
-                    break;
-                }
-            }
-        });
-        // A state that has stayed in its process is copied here for the first time, and that can fail.
-        if let (Err(Failure::Panicked(pessimist_node::HandlerFailure::Program(failure))), None) =
-            (repeated, self.panic())
-        {
-            failure.raise()
-        }
-        kept_steps(world)
-    }
-
-    fn is_stopped(&self) -> bool {
-        self.work.is_stopped()
-    }
-
-    fn rule_boxes(&self) -> &[&'static RuleBox] {
-        &self.claims.rule_boxes
-    }
-
-    fn rules_at(&mut self, at: EventId) -> Vec<AppliedRule> {
-        self.rules_of_step(at)
-    }
-
-    fn rules_in(
-        &self,
-        events: Range<u32>,
-        is_wanted: &dyn Fn(Rule, RuleUse) -> bool,
-        most: usize,
-    ) -> Vec<AppliedRule> {
-        self.rules_of_steps(events, is_wanted, most)
-    }
-
-    fn mark_critical(&mut self, event: EventId, claim: &Claim) {
-        self.false_conditions.insert(0, (event, claim.clone()));
-        self.critical = Some(event);
     }
 
     fn fork(&self, work: &Arc<Work>) -> Option<Box<dyn Session>> {
@@ -600,6 +320,149 @@ impl<N: Node> Session for Run<N> {
 
     fn bytes(&self) -> usize {
         self.trace.bytes() + self.record.bytes() + self.steps.len() * 4
+    }
+}
+
+impl<N: Node> Simulation for Run<N> {
+    fn message_bytes(&self) -> Option<u64> {
+        self.message_bytes
+    }
+
+    fn applied(&self, rule: RuleId) -> u32 {
+        self.last.applied(rule)
+    }
+
+    fn lost_writes(&mut self, crash: EventId, node: NodeId) -> usize {
+        self.seek(crash, &mut ());
+        self.here.lost_writes(node)
+    }
+
+    fn disk_phrases(&mut self, at: EventId, node: NodeId) -> Vec<String> {
+        self.seek(at, &mut ());
+        disk_phrases::<N>(node, self.here.platter(node), &self.config, self.here.cluster())
+    }
+
+    fn whole_state(&mut self, at: EventId, node: NodeId) -> Option<Tree> {
+        self.seek(at, &mut ());
+        self.here.node(node).map(|state| tree_of(state, self.here.cluster()))
+    }
+
+    fn knowledge(&mut self, at: EventId) -> Vec<Vec<String>> {
+        self.seek(at, &mut ());
+        let cluster = self.here.cluster();
+        cluster.ids().map(|id| self.here.node(id).map_or_else(Vec::new, |node| (node, cluster).knows())).collect()
+    }
+
+    fn moves(&mut self, at: EventId, node: NodeId) -> Vec<Move> {
+        self.seek(at, &mut ());
+        self.here.node(node).map_or_else(Vec::new, |state| state.moves(node, self.here.cluster()))
+    }
+
+    fn whole_tape(&self) -> Option<Arc<dyn Tape>> {
+        let is_possible = self.whole_events() <= replayer::TAPE && !N::starts_processes(&self.config);
+        is_possible.then(|| self.tape.get_or_init(|| self.record_tape(0..self.whole_events())).clone())
+    }
+
+    fn observe(&mut self, condition: &Arc<Condition>) -> Option<Observed> {
+        let observer = Observer::new(self.trace.cluster(), vec![condition.clone()], self.claims.keeps_messages);
+        let mut observed = self.observed_by(observer).pop()?;
+        for change in observed.steps.iter_mut().flatten() {
+            change.event = EventId(self.steps[self.step_of(change.event)]);
+        }
+        Some(observed)
+    }
+
+    fn inside(&mut self, at: EventId, node: NodeId) -> Option<Inside> {
+        self.seek(at, &mut ());
+        let world = &self.here;
+        let state = world.node(node)?;
+        let timer = |(timer, set, until): (&N::Timer, EventId, SimTime)| Countdown {
+            name: timer.kind().to_owned(),
+            from: self.trace.record(set).time(),
+            until,
+        };
+        let is_client = world.cluster().group_of(node).name == CLIENTS;
+        let lease = state.lease(world.cluster()).and_then(|lease| {
+            let (from, until) = world.lease_period(node, &lease)?;
+            Some((Countdown { name: lease.name, from, until }, lease.length))
+        });
+        Some(Inside {
+            badge: state.badge(),
+            phrases: state.knows(world.cluster()),
+            timers: if is_client { Vec::new() } else { world.running_timers(node).map(timer).collect() },
+            lease,
+            log: state.guessed_log(),
+        })
+    }
+
+    fn locate(&mut self, at: EventId) -> Option<Located> {
+        let record = self.trace.get(at)?;
+        match (record.kind(), record.cause()) {
+            (EventKind::Lost | EventKind::SyncDone, cause) => self.locate(cause?),
+            (EventKind::Send | EventKind::Fact, Some(cause))
+                if self.trace.record(cause).kind() == EventKind::SyncDone =>
+            {
+                self.locate_held(cause, at)
+            }
+            (EventKind::Send | EventKind::Fact, Some(handled)) => {
+                let places = self.places(handled)?;
+                let effect = places.events.get(earlier_siblings(&self.trace, handled, at)).copied();
+                Some(Located { handled, effect, places })
+            }
+            _ => Some(Located { handled: at, effect: None, places: self.places(at)? }),
+        }
+    }
+
+    fn waits_for_sync(&self, step: EventId) -> bool {
+        self.trace.node(step).is_some_and(|node| self.last.has_held_message(node, step))
+    }
+
+    fn program_steps(&mut self, events: Range<u32>) -> Vec<KeptStep> {
+        let end = events.end.min(self.trace.len() as u32);
+        let mut world = self.checkpoint_before(events.start);
+        world.start_keeping_steps(events);
+
+        // The step in which the protocol fails is kept too.
+        let repeated = caught(|| {
+            while world.events() < end && self.work.reach(world.events()) {
+                if world.step(&mut (&mut () as &mut dyn Sink<N>)).is_some() {
+                    break;
+                }
+            }
+        });
+        // A state that has stayed in its process is copied here for the first time, and that can fail.
+        if let (Err(Failure::Panicked(pessimist_node::HandlerFailure::Program(failure))), None) =
+            (repeated, self.panic())
+        {
+            failure.raise()
+        }
+        world.kept_steps()
+    }
+
+    fn is_stopped(&self) -> bool {
+        self.work.is_stopped()
+    }
+
+    fn rule_boxes(&self) -> &[&'static RuleBox] {
+        &self.claims.rule_boxes
+    }
+
+    fn rules_at(&mut self, at: EventId) -> Vec<AppliedRule> {
+        self.rules_of_step(at)
+    }
+
+    fn rules_in(
+        &self,
+        events: Range<u32>,
+        is_wanted: &dyn Fn(Rule, RuleUse) -> bool,
+        most: usize,
+    ) -> Vec<AppliedRule> {
+        self.rules_of_steps(events, is_wanted, most)
+    }
+
+    fn mark_critical(&mut self, event: EventId, claim: &Claim) {
+        self.false_conditions.insert(0, (event, claim.clone()));
+        self.critical = Some(event);
     }
 }
 
@@ -660,33 +523,5 @@ impl<N: Node> Sink<N> for Catcher {
             What::TimerFired { timer } => Some(outline_of(timer, &self.cluster)),
             _ => None,
         };
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::{Scenario, library};
-    use pessimist_protocols::raft::{self, Raft};
-
-    /// A long run drops checkpoints, and still finds the same state at each event, in both directions.
-    #[test]
-    fn states_are_found_between_few_checkpoints() {
-        let name = "raft/nemesis";
-        let scenario = Scenario::parse(name, library::find(name).unwrap(), None).unwrap();
-        let config: raft::Config = scenario.protocol.config(&scenario).unwrap();
-        let mut run = Run::<Raft>::new(Arc::new(scenario.plan), config, Lines::None, &mut (), &mut |_, _| true)
-            .unwrap()
-            .unwrap();
-        assert!(run.trace().len() > 2 * CHECKPOINT_EVERY as usize && run.checkpoints.len() <= CHECKPOINTS);
-        let events: Vec<EventId> = run.trace().ids().step_by(501).collect();
-        let node = run.trace().cluster().id(0);
-        let states = |run: &mut Run<Raft>, events: &mut dyn Iterator<Item = &EventId>| -> Vec<String> {
-            events.map(|event| format!("{:?}", run.state(*event, node))).collect()
-        };
-        let forwards = states(&mut run, &mut events.iter());
-        let mut backwards = states(&mut run, &mut events.iter().rev());
-        backwards.reverse();
-        assert_eq!(forwards, backwards);
     }
 }

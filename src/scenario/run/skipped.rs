@@ -1,13 +1,10 @@
 //! Finds and describes the faults of a scenario that did nothing in a run. Without them, a run shows less than its author thinks.
 
-use super::longer::{old_wait, slow_message};
 use crate::Scenario;
-use pessimist_check::{
-    FaultOrigin, Judge, Skip, run_details_mut, set_fault_origins, set_skipped_faults, skipped_faults,
-};
+use pessimist_check::{HeldUp, Judge, Skip};
 use pessimist_kernel::{
-    Action, LinkAction, LinkSelector, NodeAction, NodeSelector, Occurrence, Pattern, Rule, RuleId, RuleState,
-    Trigger, World, aims_at_role, breaks, clock_reads, occurrences, pending_repairs, rule_state, skipped_steps,
+    Action, LinkAction, LinkSelector, NodeAction, NodeSelector, Pattern, Rule, RuleId, RuleState, Trigger, World,
+    aims_at_role, breaks,
 };
 use pessimist_node::{ClockChange, Node, NodeId};
 use pessimist_trace::cut;
@@ -15,38 +12,23 @@ use pessimist_trace::cut;
 /// Maximum length of a fault's text in a sentence. Our choice: a nemesis can take several lines.
 const LONGEST_FAULT: usize = 40;
 
-/// Reports to the judge what has become of the planned faults, at the end of a run.
-pub(super) fn note_planned_faults<N: Node>(world: &World<N>, judge: &mut Judge) {
-    run_details_mut(judge).clock_reads = clock_reads(world);
-    run_details_mut(judge).skipped_steps = skipped_steps(world);
-
-    run_details_mut(judge).pending_repairs = pending_repairs(world);
-    run_details_mut(judge).slow_message = slow_message(world, judge);
-    run_details_mut(judge).old_wait = old_wait(world, judge);
-
-    // A schedule replaces the rules.
-    let Some(node) = world.cluster().ids().next().filter(|_| world.plan().schedule.is_none()) else { return };
-
-    let origin = |Occurrence { event, rule, lasting }| FaultOrigin { event, rule, lasting };
-    set_fault_origins(judge, occurrences(world).map(origin).collect());
-
+/// Returns the entries of the scenario that never happened or did nothing, each with its position and the reason.
+pub(super) fn skipped_faults<N: Node>(world: &World<N>, judge: &Judge) -> Vec<(usize, Skip)> {
+    let Some(node) = world.cluster().ids().next() else { return Vec::new() };
     let has_had_leader = judge.history().leaderships().next().is_some();
-    let rules = world.plan().rules.iter().enumerate();
-    let skipped = rules.filter_map(|(id, rule)| Some((id, skip(rule, rule_state(world, id), has_had_leader, node)?)));
-    set_skipped_faults(judge, skipped.collect());
 
-    note_held_up(world, judge);
+    let rules = world.plan().rules.iter().enumerate();
+    rules.filter_map(|(id, rule)| Some((id, skip(rule, world.rule_state(id), has_had_leader, node)?))).collect()
 }
 
-fn note_held_up<N: Node>(world: &World<N>, judge: &mut Judge) {
+/// Returns the entries that came late or never, because a fault had to wait for a leader.
+pub(super) fn held_up<N: Node>(world: &World<N>, skipped: &[(usize, Skip)]) -> HeldUp {
     let rules = &world.plan().rules;
-    let waited = (0..rules.len()).filter(|id| rule_state(world, *id).has_waited).collect();
-    let still_waiting = skipped_faults(judge).iter().filter(|(_, skip)| matches!(skip, Skip::StillWaiting(_)));
+    let waited = (0..rules.len()).filter(|id| world.rule_state(*id).has_waited).collect();
+    let still_waiting = skipped.iter().filter(|(_, skip)| matches!(skip, Skip::StillWaiting(_)));
     let still_waiting = still_waiting.map(|(id, _)| *id).collect();
 
-    let held_up = &mut run_details_mut(judge).held_up;
-    held_up.labels = held_up_labels(rules, waited);
-    held_up.still_waiting = held_up_labels(rules, still_waiting);
+    HeldUp { labels: held_up_labels(rules, waited), still_waiting: held_up_labels(rules, still_waiting) }
 }
 
 fn skip(rule: &Rule, state: RuleState, has_had_leader: bool, any_node: NodeId) -> Option<Skip> {
@@ -173,7 +155,7 @@ fn why_idle(action: &Action) -> &'static str {
 
 /// Returns a sentence for each fault or repair of a run that has done nothing, and whose reason is `wanted`.
 pub fn skip_notes(scenario: &Scenario, judge: &Judge, wanted: fn(Skip) -> bool) -> Vec<String> {
-    let skipped = skipped_faults(judge).iter().filter(|(_, skip)| wanted(*skip));
+    let skipped = judge.details().skipped_faults.iter().filter(|(_, skip)| wanted(*skip));
     let mut notes: Vec<String> = skipped.map(|(index, skip)| describe_skip(scenario, *index, *skip)).collect();
     notes.dedup();
     notes

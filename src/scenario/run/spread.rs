@@ -3,7 +3,7 @@
 use super::runner::caught;
 use super::work::Work;
 use pessimist_explain::Spread;
-use pessimist_kernel::{Replacement, World, replace_operations};
+use pessimist_kernel::{Replacement, World};
 use pessimist_node::{
     Datum, Event, EventId, Fact, Kinds, Node, NodeId, Op, OperationId, Outcome, SimTime, Sink, What,
 };
@@ -19,7 +19,7 @@ pub(super) fn spread<N: Node>(
     work: &Work,
 ) -> Option<Spread> {
     let mut changed = world.clone();
-    replace_operations(&mut changed, replacements);
+    changed.replace_operations(replacements);
     let mut spread = Spread::default();
     let mut differs = vec![false; world.cluster().len()];
     while world.events() <= last.0 && !work.is_stopped() {

@@ -2,7 +2,7 @@
 
 use super::runner::RecordedRun;
 use super::session::Session;
-use pessimist_check::{Claim, Ending, Judge, Measure, Miss, State, condition, miss};
+use pessimist_check::{Claim, Ending, Judge, Measure, Miss, State, condition};
 use pessimist_explain::{ENDS, Row, Stall, headed, waiting_call};
 use pessimist_node::{EventId, NodeId, OperationId, SimTime, SortedMap};
 use pessimist_trace::{COLUMNS, Trace, event_text, nodes_text, plain, width, wrap};
@@ -26,7 +26,7 @@ pub enum Waiting {
 
 /// Returns whether a claim is missed because something does not happen.
 pub fn lacks_progress(judge: &Judge, claim: &Claim, end: SimTime) -> bool {
-    match miss(judge, claim, end) {
+    match judge.miss(claim, end) {
         Some(Miss::BeyondLimit) => {
             matches!(
                 claim,
@@ -49,7 +49,7 @@ pub fn claimed_label(claim: &Claim) -> Option<&str> {
 /// Returns the first and the last event of the part of a run that misses a claim; `None` if the run has no events.
 pub fn missed_between(run: &RecordedRun, claim: &Claim) -> Option<(EventId, EventId)> {
     let last = run.session.trace().ids().next_back()?;
-    Some(match miss(&run.judge, claim, run.session.end()) {
+    Some(match run.judge.miss(claim, run.session.end()) {
         Some(Miss::NotReached(event)) => (event, last),
         Some(Miss::Late(event) | Miss::False(event)) => (EventId(0), event),
         _ => (EventId(0), last),
@@ -76,7 +76,7 @@ fn is_about_open_call(run: &RecordedRun, claim: &Claim) -> bool {
     };
 
     // A call or a fault that never happens often waits for the answer to an earlier call.
-    if matches!(miss(&run.judge, claim, run.session.end()), Some(Miss::NeverHappened | Miss::Unjudged)) {
+    if matches!(run.judge.miss(claim, run.session.end()), Some(Miss::NeverHappened | Miss::Unjudged)) {
         return true;
     }
     if let Some(label) = claimed_label(claim) {
@@ -98,7 +98,7 @@ fn is_about_open_call(run: &RecordedRun, claim: &Claim) -> bool {
 pub fn last_step_of_waiting_call(run: &RecordedRun, claim: &Claim) -> Option<EventId> {
     let (trace, judge) = (run.session.trace(), &run.judge);
     let Claim::Eventually { that, .. } = claim else { return None };
-    let Miss::NotReached(_) = miss(judge, claim, run.session.end())? else { return None };
+    let Miss::NotReached(_) = judge.miss(claim, run.session.end())? else { return None };
 
     let is_pending = |id| judge.history().operation(id).is_some_and(|call| call.ended.is_none());
     let call = waiting_call(trace, that.label());
@@ -135,7 +135,9 @@ pub fn add_code_and_timers(session: &mut dyn Session, rows: &mut Vec<Row>, last:
 
     for row in rows.iter_mut().filter(|row| row.head == ENDS) {
         // The trace cannot tell such a step from one that sends nothing.
-        if let Some(step) = row.event.filter(|step| session.waits_for_sync(*step)) {
+        if let Some(step) =
+            row.event.filter(|step| session.whole_simulation().is_some_and(|it| it.waits_for_sync(*step)))
+        {
             row.text = format!("{}, and its messages wait for the disk", event_text(session.trace(), step));
         }
         if let Some((place, step)) = place.zip(row.event) {
@@ -167,7 +169,7 @@ pub fn row_lines(row: &Row) -> Vec<String> {
 
 /// Describes the timers that are set; `None` if the states of nodes are not known, as in a recorded trace.
 fn timers(session: &mut dyn Session, at: EventId) -> Option<String> {
-    session.knowledge(at).first()?;
+    session.simulation(at)?;
     let picture = session.picture(at);
     let cluster = session.trace().cluster();
     let mut owners: SortedMap<&str, Vec<NodeId>> = SortedMap::new();

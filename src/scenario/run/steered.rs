@@ -1,13 +1,10 @@
 //! A run in time that a hunt steers step by step, and that it can copy at any point. This hides the protocol's types from the hunt.
 
-use super::live::Stepper;
 use super::outline::{Outline, mix, mix_text, outline, text_hash};
 use super::runner::{CheckedRun, Failure};
+use super::running::Running;
 use pessimist_check::Judge;
-use pessimist_kernel::{
-    Fate, Plan, Rule, RuleId, StopReason, add_rule, decide, has_read_clock, keep_open, next_arrival, next_time,
-    release, stop_rule,
-};
+use pessimist_kernel::{Fate, Plan, Rule, RuleId};
 use pessimist_node::{Event, EventId, Fact, Kinds, Node, NodeId, SimTime, Sink, SortedMap, What};
 
 pub trait SteeredRun: Send + Sync {
@@ -84,7 +81,7 @@ pub struct Stepped {
 }
 
 pub(super) struct Steered<N: Node> {
-    stepper: Stepper<N>,
+    running: Running<N>,
     seen: Seen,
 }
 
@@ -149,57 +146,57 @@ fn bits(kind: u64) -> u64 {
 }
 
 impl<N: Node> Steered<N> {
-    pub fn new(mut stepper: Stepper<N>) -> Self {
-        keep_open(&mut stepper.world);
-        Steered { stepper, seen: Seen::default() }
+    pub fn new(mut running: Running<N>) -> Self {
+        running.world.keep_open();
+        Steered { running, seen: Seen::default() }
     }
 }
 
 impl<N: Node> SteeredRun for Steered<N> {
     fn fork(&self) -> Box<dyn SteeredRun> {
-        Box::new(Steered { stepper: self.stepper.fork(), seen: self.seen.clone() })
+        Box::new(Steered { running: self.running.fork(), seen: self.seen.clone() })
     }
 
     fn plan(&self) -> &Plan {
-        self.stepper.world.plan()
+        self.running.world.plan()
     }
 
     fn now(&self) -> SimTime {
-        self.stepper.world.now()
+        self.running.world.now()
     }
 
     fn next_time(&self) -> SimTime {
-        next_time(&self.stepper.world).expect("the run is kept open")
+        self.running.world.next_time().expect("the run is kept open")
     }
 
     fn next_arrival(&mut self) -> Option<Arrival> {
-        self.seen.flying.remove(&next_arrival(&self.stepper.world)?)
+        self.seen.flying.remove(&self.running.world.next_arrival()?)
     }
 
     fn decide(&mut self, fate: Fate) {
-        decide(&mut self.stepper.world, fate);
+        self.running.world.decide(fate);
     }
 
     fn release(&mut self, message: &Arrival, time: SimTime) {
-        release(&mut self.stepper.world, message.send, time);
+        self.running.world.release(message.send, time);
     }
 
     fn add(&mut self, rule: Rule) {
-        add_rule(&mut self.stepper.world, rule);
+        self.running.world.add_rule(rule);
     }
 
     fn stop(&mut self, rule: RuleId) {
-        stop_rule(&mut self.stepper.world, rule);
+        self.running.world.stop_rule(rule);
     }
 
     fn skip_formulas(&mut self) {
-        self.stepper.follows_formulas = false;
+        self.running.follows_formulas = false;
     }
 
     fn step(&mut self) -> Option<Stepped> {
-        let over = self.stepper.step(&mut self.seen);
+        let over = self.running.step(&mut self.seen);
         let mut step = std::mem::take(&mut self.seen.step);
-        if let Some(node) = step.node.filter(|node| self.stepper.world.unsynced(*node) > 0) {
+        if let Some(node) = step.node.filter(|node| self.running.world.unsynced(*node) > 0) {
             self.seen.syncing.entry(node).or_insert(step.kind);
             step.kind |= bits(8);
         }
@@ -207,27 +204,26 @@ impl<N: Node> SteeredRun for Steered<N> {
     }
 
     fn is_up(&self, node: NodeId) -> bool {
-        self.stepper.world.node(node).is_some()
+        self.running.world.node(node).is_some()
     }
 
     fn outline(&self, node: NodeId) -> Outline {
-        self.stepper.world.node(node).map(outline).unwrap_or_default()
+        self.running.world.node(node).map(outline).unwrap_or_default()
     }
 
     fn has_read_clock(&self) -> bool {
-        has_read_clock(&self.stepper.world)
+        self.running.world.has_read_clock()
     }
 
     fn judge(&self) -> &Judge {
-        self.stepper.judge()
+        self.running.judge()
     }
 
     fn judge_so_far(&self) -> Result<CheckedRun, Failure> {
-        self.stepper.judge_so_far(self.stepper.world.over().unwrap_or(StopReason::Until))
+        Ok(self.running.result_so_far()?.run)
     }
 
     fn finish(self: Box<Self>) -> Result<CheckedRun, Failure> {
-        let over = self.stepper.world.over().unwrap_or(StopReason::Until);
-        self.stepper.conclude(over)
+        Ok(self.running.finish()?.run)
     }
 }

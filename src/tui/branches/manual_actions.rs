@@ -255,7 +255,7 @@ const LABEL: &str = "by-hand-";
 
 /// Returns the operations that a node takes after an event: those that it offers, or else those that its group's clients request.
 pub fn offered(session: &mut dyn Session, at: EventId, node: NodeId) -> Vec<Move> {
-    let own = session.moves(at, node);
+    let own = session.simulation(at).map_or(Vec::new(), |it| it.moves(at, node));
     if own.is_empty() { of_run(session.trace(), node) } else { own }
 }
 

@@ -74,7 +74,7 @@ impl Code {
 /// Finds the step of an event. The error says why there is no source.
 pub fn find(session: &mut dyn Session, event: EventId, read: Option<&ReadSource>) -> Result<Step, String> {
     let record = *session.trace().record(event);
-    let mut located = session.locate(event).ok_or(match record.kind() {
+    let mut located = session.simulation(event).and_then(|it| it.locate(event)).ok_or(match record.kind() {
         EventKind::Fault => "no handler runs for a fault",
         _ => "this run was read from a file, and its protocol does not run",
     })?;
@@ -97,7 +97,7 @@ pub fn find(session: &mut dyn Session, event: EventId, read: Option<&ReadSource>
     let rows = with_file_names(values.unwrap_or_else(|_| listing(&files, &located.places, located.made_at())));
 
     let send = record.cause().filter(|_| record.kind() == EventKind::Deliver);
-    let sent = send.and_then(|send| session.locate(send)).filter(|sent| !sent.made_at().is_empty());
+    let sent = send.and_then(|send| session.simulation(send)?.locate(send)).filter(|sent| !sent.made_at().is_empty());
     let is_first_boot = session.trace().incarnation(located.handled) == Some(0);
     let is_message = session.trace().record(located.handled).kind() == EventKind::Deliver;
     let message = session.message(located.handled).filter(|_| is_message);

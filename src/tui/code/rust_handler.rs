@@ -34,7 +34,11 @@ fn first_effects(session: &mut dyn Session, located: &Located) -> Vec<SourceLine
         |kind| matches!(kind, EventKind::Boot | EventKind::Deliver | EventKind::TimerFired | EventKind::Operation);
     let events = trace.node(located.handled).into_iter().flat_map(|node| trace.events_of(node));
     let steps: Vec<_> = events.filter(|event| is_step(trace.record(*event).kind())).take(FIRST_STEPS).collect();
-    steps.into_iter().filter_map(|step| session.locate(step)).flat_map(|step| step.places.effects.concat()).collect()
+    steps
+        .into_iter()
+        .filter_map(|step| session.simulation(step)?.locate(step))
+        .flat_map(|step| step.places.effects.concat())
+        .collect()
 }
 
 /// Returns the first line of a method of `Node` in a file. Of several types, it takes the one with a `known` line.

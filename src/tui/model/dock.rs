@@ -14,7 +14,7 @@ use crate::questions::card::{answer_lines, question_lines};
 use crate::text::{Line, grid, in_columns, line, paragraph};
 use pessimist_explore::experiments::stop_requests;
 use pessimist_node::HandlerFailure;
-use pessimist_scenario::{Picture, fault_entries};
+use pessimist_scenario::Picture;
 use std::ops::Range;
 
 #[derive(Default)]
@@ -130,7 +130,7 @@ fn is_offered(model: &Model, situation: &Situation, binding: &Binding) -> bool {
         Does::Act(Action::Pick(Topic::Message(_))) => !situation.picture.messages.is_empty(),
         Does::Act(Action::Pick(Topic::Sides)) => situation.picture.nodes.len() > 1,
         Does::Act(Action::Pick(Topic::Faults)) => model.show.lesson.scenario.as_ref().is_some_and(|it| {
-            !fault_entries(it).is_empty() || stop_requests(it, model.trace(), model.cursor).is_some()
+            !it.fault_entries().is_empty() || stop_requests(it, model.trace(), model.cursor).is_some()
         }),
         Does::Act(Action::GoOn) => model.can_go_on(),
         Does::Act(Action::Act) => model.has_moves(),

@@ -40,7 +40,8 @@ use pessimist_kernel::StopReason;
 use pessimist_node::{EventId, NodeId, SimSpan, SimTime, SortedSet};
 use pessimist_report::diagram::{Conventions, Failure};
 use pessimist_report::{Gauges, Samples, is_client};
-use pessimist_scenario::{Picture, is_changed};
+use pessimist_scenario::Picture;
+use pessimist_scenario::Scenario;
 use pessimist_trace::{EventKind, Trace, count_of};
 use rules::Boxes;
 use scene::{Kept, Scene};
@@ -298,14 +299,15 @@ impl<'a> Model<'a> {
 
     /// Returns whether the user has changed the run, so that the end of the lesson need not be its end.
     pub fn is_open_ended(&self) -> bool {
-        self.can_go_on() && (self.branches.here() > 0 || self.show.lesson.scenario.as_ref().is_some_and(is_changed))
+        self.can_go_on()
+            && (self.branches.here() > 0 || self.show.lesson.scenario.as_ref().is_some_and(Scenario::is_changed))
     }
 
     /// Returns the header's words for a run that the user has changed: by hand, or on the command line.
     pub fn change_mark(&self) -> Option<String> {
         let name = &self.branches.current().name;
         match self.branches.here() {
-            0 => self.show.lesson.scenario.as_ref().is_some_and(is_changed).then(|| "changed".to_owned()),
+            0 => self.show.lesson.scenario.as_ref().is_some_and(Scenario::is_changed).then(|| "changed".to_owned()),
             number if *name == default_name(number) => Some(name.clone()),
             _ => Some(format!("branch {name}")),
         }

@@ -4,7 +4,8 @@ use super::Model;
 use crate::rules::{BoxText, ReadBoxes, Relevance, RuleLine, StepRules};
 use pessimist_explain::distinct;
 use pessimist_node::{EventId, Rule, RuleBox, RuleUse, SharedSort};
-use pessimist_scenario::{Shown, shown};
+use pessimist_scenario::Scenario;
+use pessimist_scenario::Shown;
 
 /// The boxes of rules, and the state of their panel.
 #[derive(Default)]
@@ -52,7 +53,7 @@ impl Model<'_> {
 
     /// Returns whether the scenario's `show` asks for this use of a rule, in any part of the run.
     fn asks_for(&self, rule: Rule, usage: RuleUse) -> bool {
-        let mut choices = self.show.lesson.scenario.iter().flat_map(shown).flat_map(Shown::rule_choices);
+        let mut choices = self.show.lesson.scenario.iter().flat_map(Scenario::shown).flat_map(Shown::rule_choices);
         choices.any(|choice| choice.value.includes(rule, usage))
     }
 
@@ -92,7 +93,8 @@ pub fn step_rules(model: &mut Model) -> StepRules {
 
     // Going back to an earlier step costs the session a replay.
     if model.kept.rules.as_ref().is_none_or(|(event, _)| *event != cursor) {
-        model.kept.rules = Some((cursor, model.show.session.rules_at(cursor)));
+        model.kept.rules =
+            Some((cursor, model.show.session.simulation(cursor).map_or(Vec::new(), |it| it.rules_at(cursor))));
     }
     let applied = model.kept.rules.as_ref().map_or(&[][..], |(_, applied)| applied);
     let mut step = StepRules::new(model.trace(), applied, model.limit());

@@ -203,7 +203,9 @@ fn gather(model: &mut Model) -> Option<Scene> {
     let (cursor, focus) = (model.cursor, model.focus());
     let details = details(model, cursor, focus, limit);
     let knowledge = match model.pane {
-        Pane::Knowledge | Pane::Event | Pane::Code => model.show.session.knowledge(cursor),
+        Pane::Knowledge | Pane::Event | Pane::Code => {
+            model.show.session.simulation(cursor).map_or(Vec::new(), |it| it.knowledge(cursor))
+        }
         _ => Vec::new(),
     };
     let leader = (model.pane == Pane::Log).then(|| leader(model, &picture, cursor)).flatten();

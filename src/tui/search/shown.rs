@@ -48,7 +48,8 @@ impl Shown {
 
 /// Returns the rules of the steps among these events that have a row, without those that could give away an answer.
 fn rules_in(model: &Model, events: Range<u32>) -> Vec<RuleLine> {
-    let applied = model.show.session.rules_in(events, &|_, _| true, usize::MAX);
+    let applied =
+        model.show.session.whole_simulation().map_or(Vec::new(), |it| it.rules_in(events, &|_, _| true, usize::MAX));
     let rows = model.rows();
     let steps = applied.chunk_by(|one, next| one.step == next.step).filter(|step| rows.shows(step[0].step));
     steps.flat_map(|step| StepRules::new(model.trace(), step, rows.limit).lines).collect()

@@ -92,7 +92,7 @@ fn each_message_and_fact_knows_its_line_behind_syncs_and_wrappers() {
                 (EventKind::Send, _) => session.message(event).unwrap().to_string(),
                 _ => continue,
             };
-            let located = session.locate(event).unwrap();
+            let located = session.simulation(event).unwrap().locate(event).unwrap();
             let line = content.replace(|letter: char| !letter.is_ascii_digit(), "");
             assert_eq!(located.made_at()[0].to_string(), format!("{}:{line}", file!()), "{protocol} {event}");
             held += usize::from(record.cause() != Some(located.handled));
@@ -111,7 +111,8 @@ fn the_lines_of_built_in_protocols_send_and_declare() {
                 EventKind::Fact => "observe(",
                 _ => continue,
             };
-            let SourceLine { file, line } = session.locate(event).unwrap().made_at()[0].clone();
+            let SourceLine { file, line } =
+                session.simulation(event).unwrap().locate(event).unwrap().made_at()[0].clone();
             let text = read_checkout()(&file).unwrap();
             assert!(text.lines().nth(line as usize - 1).unwrap().contains(call), "{name} {event}: {file}:{line}");
         }

@@ -181,10 +181,10 @@ fn switching_off_requests_keeps_the_earlier_ones() {
 
 #[test]
 fn the_requests_of_every_lesson_can_be_switched_off() {
-    use pessimist_scenario::{Change, Scenario, library, workload_rules};
+    use pessimist_scenario::{Change, Scenario, library};
     for name in library::names() {
         let scenario = Scenario::parse(name, library::find(name).unwrap(), None).unwrap();
-        let made = vec![0; workload_rules(&scenario).count()];
+        let made = vec![0; scenario.workload_rules().count()];
         if !made.is_empty() && scenario.plan.schedule.is_none() {
             let change = Change::StopRequests { at: pessimist_node::SimSpan::ZERO, made };
             scenario.with_entries("workload", &[change.to_string()]).unwrap_or_else(|why| panic!("{name}: {why}"));

@@ -199,8 +199,8 @@ pub fn tiny() -> Show<'static> {
 pub fn nameless() -> Show<'static> {
     let mut plan = Plan::new(Cluster::new([("node", vec!["a", "b"])]).unwrap());
     plan.until = SimTime(1_000_000_000);
-    let run = Run::<Nameless>::new(Arc::new(plan), (), Lines::None, &mut (), &mut |_, _| true);
-    Show { session: Box::new(run.unwrap().unwrap()), ..tiny() }
+    let run = Run::<Nameless>::new(Arc::new(plan), &(), Lines::None);
+    Show { session: Box::new(run.unwrap()), ..tiny() }
 }
 
 node_value! {

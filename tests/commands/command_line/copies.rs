@@ -2,7 +2,6 @@
 
 use super::stdout;
 use pessimist::scenario::{Scenario, library};
-use pessimist_scenario::{intro, lesson, without_outdated_texts};
 use pessimist_testing::{Folder, finish, pessimist, sample};
 
 /// Runs a copy of a lesson with some replacements, and returns its story on one line.
@@ -54,10 +53,10 @@ fn a_further_condition_to_prove_is_no_change() {
 #[test]
 fn a_run_without_its_fault_loses_its_title_and_introduction() {
     let original = Scenario::parse("it", library::find("raft/leader-crash").unwrap(), None).unwrap();
-    let silence = pessimist_scenario::fault_entries(&original)[0].canonical();
+    let silence = original.fault_entries()[0].canonical();
 
     let changed = original.with_faults(&[format!("without {silence}")]).unwrap();
-    assert_eq!((changed.title.as_str(), intro(&changed)), ("Raft, with 1 fault switched off", None));
+    assert_eq!((changed.title.as_str(), changed.intro()), ("Raft, with 1 fault switched off", None));
 }
 
 #[test]
@@ -68,19 +67,19 @@ fn each_lesson_keeps_its_texts_until_its_run_changes() {
 
         for variant in [None].into_iter().chain(variants.iter().map(|variant| Some(variant.as_str()))) {
             let original = Scenario::parse(name, text, variant).unwrap();
-            assert_eq!(without_outdated_texts(original.clone()).content, original.content, "{name} {variant:?}");
+            assert_eq!(original.clone().without_outdated_texts().content, original.content, "{name} {variant:?}");
             if original.plan.schedule.is_some() {
                 continue;
             }
 
             let mut tree = original.tree.clone();
             pessimist_scenario::tree::set(&mut tree, "until", "\"9999h\"");
-            let copy = without_outdated_texts(Scenario::parse("copy.ron", &tree.pretty(), None).unwrap());
+            let copy = Scenario::parse("copy.ron", &tree.pretty(), None).unwrap().without_outdated_texts();
             assert!(
-                copy.questions.is_empty() && copy.look.is_none() && lesson(&copy).is_none(),
+                copy.questions.is_empty() && copy.look.is_none() && copy.lesson().is_none(),
                 "{name} {variant:?}"
             );
-            assert!(copy.title != original.title && intro(&copy) != intro(&original), "{name} {variant:?}");
+            assert!(copy.title != original.title && copy.intro() != original.intro(), "{name} {variant:?}");
         }
     }
 }

@@ -48,7 +48,7 @@ fn session_of(folder: &Folder) -> Box<dyn Session> {
 }
 
 fn values_at(session: &mut dyn Session, event: EventId) -> Result<Vec<CodeRow>, NoAnswer> {
-    let located = session.locate(event).unwrap();
+    let located = session.simulation(event).unwrap().locate(event).unwrap();
     values_of_step(session, &located)
 }
 
@@ -322,7 +322,7 @@ fn each_step_of_our_solutions_is_the_same_with_values() {
             files.filter(|path| path.extension().is_some_and(|it| it == "ron")).map(|path| open(&program, &path));
         let mut session = runs.min_by_key(|run| run.trace().len().abs_diff(MOST_EVENTS)).unwrap();
 
-        let steps = session.program_steps(0..u32::MAX);
+        let steps = session.simulation(pessimist_node::EventId(0)).unwrap().program_steps(0..u32::MAX);
         assert!(steps.len() >= 10, "{name}");
         for step in steps {
             match values_at(session.as_mut(), step.event) {
@@ -429,7 +429,7 @@ func main() { Run(&P{}) }"#;
         folder.write("it.ron", SCENARIO);
         let mut session = open(&Program::open(&folder.0.join(name)).unwrap(), &folder.0.join("it.ron"));
 
-        let located = session.locate(EventId(2)).unwrap();
+        let located = session.simulation(EventId(2)).unwrap().locate(EventId(2)).unwrap();
         let lines = pessimist_scenario::lines_of_step(session.as_mut(), &located).unwrap();
         assert_eq!(Vec::from_iter(lines.iter().map(|it| it.line)), [6, 8, 9, 13], "{name}");
     }

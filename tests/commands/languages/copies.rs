@@ -225,7 +225,7 @@ fn stepping_back_across_the_threshold_shows_the_same_states() {
         let events = (0..session.trace().len() as u32).rev();
         let state = |at| {
             Some(["first", "second", "step"].map({
-                let state = session.whole_state(EventId(at), node)?;
+                let state = session.simulation(EventId(at))?.whole_state(EventId(at), node)?;
                 move |name| format!("{:?}", state.field(name))
             }))
         };

@@ -2,7 +2,6 @@
 
 use super::assert_expectations;
 use pessimist::scenario::{Registry, Scenario};
-use pessimist_scenario::is_plot;
 
 const CLOCKS: &str = r#"times: ["3:00:00", "2:44:00", "3:28:00"]"#;
 const AGREE: &str = r#"Always(that: "each a, b: a.offset = b.offset", after: "calm")"#;
@@ -85,7 +84,7 @@ fn the_lessons_properties_hold_with_another_clock() {
 
         for expectation in &scenario.expect {
             let verdict = run.judge.verdict(&expectation.claim, run.end);
-            assert!(verdict.holds || is_plot(&scenario, &expectation.claim), "{}", verdict.text);
+            assert!(verdict.holds || scenario.is_plot(&expectation.claim), "{}", verdict.text);
         }
     }
 }

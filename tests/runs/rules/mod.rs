@@ -9,7 +9,7 @@ use pessimist::node::EventId;
 use pessimist::scenario::{Registry, Scenario, library};
 use pessimist_course::Rules;
 use pessimist_node::{AppliedRule, RuleBox, RuleUse};
-use pessimist_scenario::{RecordedRun, Shown, shown};
+use pessimist_scenario::{RecordedRun, Shown};
 use pessimist_trace::Lines;
 use rayon::prelude::*;
 use regex::Regex;
@@ -73,7 +73,7 @@ fn open(scenario: &Scenario) -> RecordedRun {
 }
 
 fn all_rules(opened: &RecordedRun) -> Vec<AppliedRule> {
-    opened.session.rules_in(0..MOST_EVENTS, &|_, _| true, usize::MAX)
+    opened.session.whole_simulation().unwrap().rules_in(0..MOST_EVENTS, &|_, _| true, usize::MAX)
 }
 
 fn assert_none(flaws: impl IntoIterator<Item = String>) {
@@ -138,7 +138,7 @@ fn each_rule_of_a_core_chapter_is_applied_in_a_lesson() {
 fn each_rule_that_a_lesson_asks_for_has_a_step() {
     let mut flaws = Vec::new();
     for lesson in LESSONS.iter().filter(|lesson| lesson.scenario.variant.is_none()) {
-        for choice in shown(&lesson.scenario).iter().flat_map(Shown::rule_choices) {
+        for choice in lesson.scenario.shown().iter().flat_map(Shown::rule_choices) {
             // A variant inherits the field `show`.
             let runs = LESSONS.iter().filter(|other| other.scenario.name == lesson.scenario.name);
             if !runs.flat_map(|run| &run.rules).any(|applied| choice.value.includes(applied.rule, applied.usage)) {
@@ -186,7 +186,8 @@ fn a_planted_bug_breaks_a_rule_before_it_breaks_a_property() {
 
         let opened = open(&scenario);
         let violation: EventId = opened.judge.violation(property)?.event;
-        let has_break = !opened.session.rules_in(0..violation.0 + 1, &|_, _| false, 1).is_empty();
+        let has_break =
+            !opened.session.whole_simulation().unwrap().rules_in(0..violation.0 + 1, &|_, _| false, 1).is_empty();
         (!opened.session.rule_boxes().is_empty()).then(|| (format!("{name}:{variant}"), has_break))
     };
     let bugs: Vec<(String, bool)> = MUTANTS.par_iter().filter_map(flaw).collect();
@@ -214,18 +215,18 @@ fn one_step_has_the_same_rules_as_in_the_whole_run() {
 
     // Backwards, as a debugger may ask.
     for step in all.chunk_by(|one, next| one.step == next.step).rev() {
-        assert_eq!(opened.session.rules_at(step[0].step), step);
+        assert_eq!(opened.session.simulation(step[0].step).unwrap().rules_at(step[0].step), step);
     }
 }
 
 #[test]
 fn a_fact_that_waits_for_a_sync_has_the_rules_of_its_step() {
     let mut opened = open(&parse("raft/paxos", None));
-    let promise = opened.session.rules_at(EventId(45));
+    let promise = opened.session.simulation(EventId(45)).unwrap().rules_at(EventId(45));
     assert_eq!(promise[0].rule.name(), "Promise");
 
     // The sync, the fact and the Promise itself.
     for event in 47..=49 {
-        assert_eq!(opened.session.rules_at(EventId(event)), promise, "e{event}");
+        assert_eq!(opened.session.simulation(EventId(event)).unwrap().rules_at(EventId(event)), promise, "e{event}");
     }
 }

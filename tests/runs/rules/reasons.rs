@@ -15,7 +15,9 @@ fn sent_by(opened: &mut RecordedRun, step: EventId) -> Vec<String> {
         .map(|event| (event, trace.name(event).to_owned()))
         .collect();
 
-    let is_own = |(send, _): &(EventId, String)| opened.session.locate(*send).is_some_and(|it| it.handled == step);
+    let is_own = |(send, _): &(EventId, String)| {
+        opened.session.simulation(*send).unwrap().locate(*send).is_some_and(|it| it.handled == step)
+    };
     sends.into_iter().filter(is_own).map(|(_, kind)| kind).collect()
 }
 

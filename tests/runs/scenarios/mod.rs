@@ -297,7 +297,10 @@ fn every_expectation_is_met_every_rule_applies_and_every_question_comes_before_i
         }
         for (id, rule) in scenario.plan.rules.iter().enumerate() {
             let is_question = matches!(rule.action, Action::Ask(_));
-            assert!(is_question || opened.session.applied(id) > 0, "{name} {variant:?}: {rule:?} never applied");
+            assert!(
+                is_question || opened.session.whole_simulation().unwrap().applied(id) > 0,
+                "{name} {variant:?}: {rule:?} never applied"
+            );
         }
         for (number, question) in scenario.questions.iter().enumerate() {
             let text = question.text();

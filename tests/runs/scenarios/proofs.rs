@@ -4,7 +4,6 @@ use super::{all, read};
 use pessimist::scenario::{Registry, Scenario};
 use pessimist_condition::Condition;
 use pessimist_explore::proof::{Failure, MOST_STATES, Obstacle, Prover, Tried, Verdict};
-use pessimist_scenario::{invariant, with_another_node};
 use pessimist_trace::Lines;
 use rayon::prelude::*;
 
@@ -30,7 +29,7 @@ fn changed(name: &str, from: &str, to: &str) -> Scenario {
 fn each_invariant_is_proved_and_its_promise_alone_is_not() {
     assert_eq!(scenarios(false).len(), 5);
     scenarios(false).par_iter().for_each(|scenario| {
-        let (mut prover, conditions) = (prover(scenario, 1000), invariant(scenario));
+        let (mut prover, conditions) = (prover(scenario, 1000), scenario.invariant());
         assert_eq!(prover.prove(conditions).unwrap(), Verdict::Proved, "{}", scenario.name);
         assert!(matches!(prover.prove(&conditions[..1]).unwrap(), Verdict::NotInductive(_)), "{}", scenario.name);
     });
@@ -41,7 +40,7 @@ fn each_invariant_is_proved_and_its_promise_alone_is_not() {
 #[ignore = "slow"]
 fn induction_begins_in_states_that_no_node_has_in_a_run() {
     let scenario = read("proof/election", None).0;
-    let conditions = &invariant(&scenario)[..4];
+    let conditions = &scenario.invariant()[..4];
     let mut by_fields = prover(&scenario, 1000);
     let Verdict::NotInductive(found) = by_fields.prove(conditions).unwrap() else {
         panic!("expected a counterexample")
@@ -62,7 +61,7 @@ fn induction_begins_in_states_that_no_node_has_in_a_run() {
 #[ignore = "slow"]
 fn each_planted_mistake_is_refuted() {
     scenarios(true).par_iter().for_each(|scenario| {
-        let verdict = prover(scenario, 20_000).prove(invariant(scenario)).unwrap();
+        let verdict = prover(scenario, 20_000).prove(scenario.invariant()).unwrap();
         assert!(matches!(verdict, Verdict::False(_)), "{:?}: {verdict:?}", scenario.variant);
     });
 }
@@ -76,7 +75,7 @@ fn each_planted_mistake_breaks_the_promise_in_a_real_run() {
         let scenario =
             &Scenario::parse(&whole.name, &whole.text().replace(r#", "a2", "a3""#, ""), whole.variant.as_deref())
                 .unwrap();
-        let verdict = prover(scenario, MOST_STATES).prove(&invariant(scenario)[..1]).unwrap();
+        let verdict = prover(scenario, MOST_STATES).prove(&scenario.invariant()[..1]).unwrap();
         let Verdict::False(refutation) = verdict else { panic!("{:?}: {verdict:?}", scenario.variant) };
         assert!(matches!(refutation.failure, Failure::Condition(0, _)));
         let run = Scenario::parse("run.ron", &scenario.scheduled(&refutation.schedule, &[]), None).unwrap();
@@ -166,7 +165,7 @@ mod soak {
     #[ignore = "slow"]
     fn the_invariants_also_hold_for_more_nodes_terms_and_ballots() {
         let larger = |scenario: &Scenario| {
-            with_another_node(scenario, &scenario.plan.cluster.groups().last().unwrap().name).unwrap()
+            scenario.with_another_node(&scenario.plan.cluster.groups().last().unwrap().name).unwrap()
         };
         let mut all: Vec<Scenario> = scenarios(false).iter().map(larger).collect();
         all.extend([
@@ -175,7 +174,7 @@ mod soak {
         ]);
         all.par_iter().for_each(|scenario| {
             assert_eq!(
-                prover(scenario, 1000).prove(invariant(scenario)).unwrap(),
+                prover(scenario, 1000).prove(scenario.invariant()).unwrap(),
                 Verdict::Proved,
                 "{}",
                 scenario.name

@@ -118,7 +118,8 @@ fn a_story_has_at_most_twice_the_steps_of_the_shortest_run() {
         let shortest = report.found?.schedule.steps.len();
         scenario.set_seed(seed);
         let small = Scenario::parse(name, &shrunk(&scenario, property).0.text, None).unwrap();
-        let steps = Registry::standard().prepare(&small).unwrap().script(small.plan.seed).unwrap().cues.len();
+        let steps =
+            Registry::standard().prepare(&small).unwrap().scripts().script(small.plan.seed).unwrap().cues.len();
         Some((
             steps <= 2 * shortest,
             format!("{name} {}: {steps} steps, the shortest run {shortest}", variant.unwrap_or_default()),

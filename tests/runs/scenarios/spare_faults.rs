@@ -31,12 +31,12 @@ pub fn spare_fault(small: &Scenario, wrong: &dyn Runner, correct: Option<&dyn Ru
             && correct.is_none_or(|correct| runs(correct).into_iter().all(|run| fails(run) == Some(false)))
     };
     if small.plan.schedule.is_some() {
-        let script = wrong.script(seed).unwrap();
+        let script = wrong.scripts().script(seed).unwrap();
         let index = (0..script.cues.len()).find(|index| {
             without_fault(&script, *index).is_some_and(|script| {
                 is_spare(&|runner| {
-                    let played = runner.rehearse(seed, &script).map(|(run, _)| run);
-                    let rested = [true, false].map(|loses| runner.rehearse_to_rest(seed, &script, loses));
+                    let played = runner.scripts().rehearse(seed, &script).map(|(run, _)| run);
+                    let rested = [true, false].map(|loses| runner.scripts().rehearse_to_rest(seed, &script, loses));
                     [played].into_iter().chain(rested).collect()
                 })
             })

@@ -194,7 +194,7 @@ fn the_protocol_of_each_lesson_follows_a_box_even_with_a_planted_bug() {
         for scenario in variants.chain([lesson.clone()]) {
             let protocol = &scenario.protocol.name;
             let original = REGISTRY.correct_protocol(protocol).unwrap_or(protocol);
-            if model::is_chosen(original) && REGISTRY.prepare(&scenario).unwrap().contracts().is_empty() {
+            if model::is_chosen(original) && REGISTRY.prepare(&scenario).unwrap().protocol().contracts.is_empty() {
                 flaws.push(format!("{name}: {protocol} follows no box"));
             }
         }

@@ -3,11 +3,10 @@
 use super::{model, prepared, storm};
 use pessimist::check::Property;
 use pessimist_node::Exclusion;
-use pessimist_scenario::exclusion_note;
 
 fn note(text: &str) -> Option<String> {
     let (scenario, runner) = prepared(text).unwrap_or_else(|mistake| panic!("{mistake}"));
-    exclusion_note(&scenario, runner.as_ref())
+    scenario.exclusion_note(runner.as_ref())
 }
 
 /// Counts the assumptions in the note on a model's storm.
@@ -35,8 +34,8 @@ fn a_loss_that_shrinking_has_removed_is_not_noted() {
     };
     let ((found, runner), (shrunk, _)) = (with(r#"(at: "1ms", do: Cut(All))"#), with(""));
 
-    assert!(pessimist_scenario::shrunk_exclusion_note(&found, &found, runner.as_ref()).is_some());
-    assert_eq!(pessimist_scenario::shrunk_exclusion_note(&found, &shrunk, runner.as_ref()), None);
+    assert!(found.shrunk_exclusion_note(&found, runner.as_ref()).is_some());
+    assert_eq!(found.shrunk_exclusion_note(&shrunk, runner.as_ref()), None);
 }
 
 #[test]

@@ -2,7 +2,7 @@
 
 use pessimist::check::Property;
 use pessimist_node::{Contract, ExcludedFault, Exclusion};
-use pessimist_scenario::{exclusions_for, readers, settings_of};
+use pessimist_scenario::{readers, settings_of};
 use serde::Deserialize;
 use std::collections::BTreeMap;
 use std::fs;
@@ -118,8 +118,8 @@ impl Model {
             expectations.iter().map(String::as_str).filter(|it| it.starts_with("Holds(")).collect();
         let text = super::storm::scenario(self, &format!("expect: [{}]", properties.join(", ")));
         let (scenario, runner) = super::prepared(&text).unwrap_or_else(|mistake| panic!("{mistake}"));
-        self.contracts = runner.contracts().to_vec();
-        self.exclusions = exclusions_for(&scenario, runner.as_ref());
+        self.contracts = runner.protocol().contracts.clone();
+        self.exclusions = scenario.exclusions_for(runner.as_ref());
 
         // A scenario without expectations gets the exclusions of all properties, but this storm has other expectations.
         if properties.is_empty() && !expectations.is_empty() {

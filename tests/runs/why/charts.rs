@@ -42,7 +42,8 @@ fn draw(run: &mut RecordedRun, event: EventId) -> (Chart, Told) {
 fn in_each_lesson_rows_are_recorded_events_and_the_steps_replay_to_the_event() {
     let check = |name: &str| {
         let (_, mut run) = open(name, None);
-        let (trace, tape) = (run.session.trace().clone(), run.session.whole_tape().unwrap());
+        let (trace, tape) =
+            (run.session.trace().clone(), run.session.whole_simulation().unwrap().whole_tape().unwrap());
         let facts: Vec<EventId> = trace.facts().map(|(event, ..)| event).collect();
         let mut replayed = 0;
         for &event in facts.iter().rev().step_by(facts.len() / 6 + 1) {
@@ -68,7 +69,7 @@ fn in_each_lesson_rows_are_recorded_events_and_the_steps_replay_to_the_event() {
 fn a_commit_does_not_replay_without_one_of_its_votes() {
     let (_, mut run) = open("transactions/in-doubt", None);
     let (chart, _) = draw(&mut run, EventId(21));
-    let (trace, tape) = (run.session.trace(), run.session.whole_tape().unwrap());
+    let (trace, tape) = (run.session.trace(), run.session.whole_simulation().unwrap().whole_tape().unwrap());
     let votes: Vec<EventId> = chart.main_events().into_iter().filter(|it| trace.name(*it) == "Vote").collect();
     assert_eq!(votes.len(), 2);
     let fewer: Vec<EventId> = chart.needed.iter().copied().filter(|step| *step != votes[0]).collect();
@@ -98,7 +99,7 @@ fn most_labelled_questions_get_a_complete_chart() {
         let (_, mut run) = open(name, variant);
         let id = |text: &str| EventId(text.parse().unwrap());
         let (_, chart) = draw(&mut run, id(event));
-        let (trace, tape) = (run.session.trace(), run.session.whole_tape().unwrap());
+        let (trace, tape) = (run.session.trace(), run.session.whole_simulation().unwrap().whole_tape().unwrap());
         let is_complete =
             labels.split(' ').all(|label| label.split('|').any(|it| shows(trace, &*tape, &chart, id(it))));
         if !is_complete {

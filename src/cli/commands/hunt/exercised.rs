@@ -1,7 +1,7 @@
 //! Says what a hunt without a failure has exercised, and what it has not. "Nothing found" means little if the hunt has checked nothing, or
 //! if the code with the bug never ran.
 
-use pessimist_check::{Claim, Property, Ruling, applicable_properties, definition_of};
+use pessimist_check::{Claim, Property, Ruling, definition_of};
 use pessimist_explore::hunt::{Hunted, UnreachedGoal};
 use pessimist_scenario::{Runner, Scenario};
 use pessimist_trace::{count_of, hung};
@@ -34,7 +34,7 @@ impl Exercised {
             checked,
             could_expect: lacks_expectations.then(|| possible_expectations(scenario, runner)),
             idle_handlers: hunted.idle_handlers.clone(),
-            unused_conditions: runner.unused_conditions(),
+            unused_conditions: runner.protocol().unused_conditions.clone(),
             unreached_goals: hunted.unreached_goals.clone(),
         }
     }
@@ -95,12 +95,12 @@ fn describe_goal(UnreachedGoal { text, runs }: &UnreachedGoal) -> Vec<String> {
 
 /// Returns the guarantees of the protocol's boxes for which a scenario without expectations gives something to judge.
 fn checked_guarantees(scenario: &Scenario, runner: &dyn Runner) -> Vec<String> {
-    if !scenario.expect.is_empty() || runner.contracts().is_empty() {
+    if !scenario.expect.is_empty() || runner.protocol().contracts.is_empty() {
         return Vec::new();
     }
 
     let Ok(run) = runner.judge(scenario.plan.seed) else { return Vec::new() };
-    let checked = applicable_properties(&run.judge).checked;
+    let checked = run.judge.applicable_properties().checked;
 
     let is_checked = |property: &Property| property.parts().iter().all(|part| checked.contains(part));
     as_expectations(&Vec::from_iter(Property::ALL.iter().copied().filter(is_checked)))
@@ -123,6 +123,6 @@ fn possible_expectations(scenario: &Scenario, runner: &dyn Runner) -> Vec<String
         held.extend(Property::ALL.iter().copied().filter(is_cheap).filter(holds));
     }
 
-    let conditions = runner.unused_conditions().into_iter().map(|name| format!("Always({name:?})"));
+    let conditions = runner.protocol().unused_conditions.iter().map(|name| format!("Always({name:?})"));
     as_expectations(&held).into_iter().chain(conditions).collect()
 }

@@ -16,16 +16,13 @@ use crate::progress::{Progress, interrupted, interruptible, pool, take_interrupt
 use crate::settings::SettingOptions;
 use clap::Args;
 use exercised::Exercised;
-use pessimist_check::{Claim, Ruling, State, condition_of, has_failed_function};
+use pessimist_check::{Claim, Ruling, State, condition_of};
 use pessimist_explain::{UNCHECKED_HEAD, UNJUDGED_HEAD, headed};
 use pessimist_explore::hunt::{self, Find, Hunted, describe_model};
 use pessimist_explore::shrink::{self, Goal, Shrunk, Stand, expected_failure};
 use pessimist_explore::{Purpose, Scorecard, has_nothing_to_check};
 use pessimist_report::with_variant;
-use pessimist_scenario::{
-    Expectation, RecordedRun, Registry, Scenario, describe_skip, exclusion_note, expecting_no_violation, is_plot,
-    only_for_searches, shrunk_exclusion_note,
-};
+use pessimist_scenario::{Expectation, RecordedRun, Registry, Scenario, describe_skip};
 use pessimist_trace::{count_of, grouped, hung};
 use serde_json::json;
 use std::path::PathBuf;
@@ -84,7 +81,7 @@ pub struct Hunt {
 pub fn hunt(invocation: &Invocation, hunt: &Hunt) -> Result<Exit, CliError> {
     let test = &hunt.test;
     let written = load_by_name(invocation, &hunt.scenario, hunt.variant.as_deref())?;
-    let written = pessimist_scenario::stored_model(&written)?.map_or(written, |model| model.scenario);
+    let written = written.stored_model()?.map_or(written, |model| model.scenario);
     let (scenario, sought) = with_a_goal(written);
     test.check(invocation, hunt.out.as_deref())?;
     let runner = invocation.registry.prepare(&scenario)?;
@@ -120,8 +117,8 @@ pub fn hunt(invocation: &Invocation, hunt: &Hunt) -> Result<Exit, CliError> {
     let shrunk = find.and_then(|find| interruptible(|| pool.install(|| shrink(registry, find))));
     let small = shrunk.as_ref().and_then(|shrunk| Scenario::parse(&scenario.name, &shrunk.text, None).ok());
     let excluded = match (find, &small) {
-        (Some(find), Some(small)) => shrunk_exclusion_note(&find.scenario, small, runner.as_ref()),
-        _ => exclusion_note(find.map_or(&scenario, |find| &find.scenario), runner.as_ref()),
+        (Some(find), Some(small)) => find.scenario.shrunk_exclusion_note(small, runner.as_ref()),
+        _ => find.map_or(&scenario, |find| &find.scenario).exclusion_note(runner.as_ref()),
     };
     let late = find.and_then(|find| find.late_note(small.as_ref().unwrap_or(&find.scenario)));
     let livelock = hunted.has_livelock.then(|| LIVELOCK.to_owned());
@@ -190,14 +187,14 @@ fn with_a_goal(scenario: Scenario) -> (Scenario, Vec<String>) {
     if scenario
         .expect
         .iter()
-        .any(|expectation| Purpose::Hunt.checks(&expectation.claim) && !is_plot(&scenario, &expectation.claim))
+        .any(|expectation| Purpose::Hunt.checks(&expectation.claim) && !scenario.is_plot(&expectation.claim))
     {
         return (scenario, Vec::new());
     }
 
     let violated = scenario.expect.iter().filter(|expectation| matches!(expectation.claim, Claim::Violated(_)));
     let sought = violated.map(|expectation| expectation.text.clone()).collect();
-    expecting_no_violation(&scenario).map_or((scenario, Vec::new()), |changed| (changed, sought))
+    scenario.expecting_no_violation().map_or((scenario, Vec::new()), |changed| (changed, sought))
 }
 
 fn heading(hunt: &Hunt, scenario: &Scenario) -> Vec<String> {
@@ -252,7 +249,7 @@ fn headline(find: &Find, shrunk: &RecordedRun) -> String {
         Some(Goal::Missed(index)) => {
             let claim = &find.scenario.expect[index].claim;
             let head = match claim {
-                _ if has_failed_function(&shrunk.judge, claim) => "NOT JUDGED",
+                _ if shrunk.judge.has_failed_function(claim) => "NOT JUDGED",
                 Claim::Always(_) => "BROKEN Always",
                 _ => "BROKEN Eventually",
             };
@@ -302,7 +299,7 @@ impl HuntReport<'_> {
     }
 
     fn has_judged_nothing(&self) -> bool {
-        let has_claims = !self.scenario.expect.is_empty() || !only_for_searches(self.scenario).is_empty();
+        let has_claims = !self.scenario.expect.is_empty() || !self.scenario.only_for_searches().is_empty();
         has_claims && self.hunted.unchecked.len() + self.hunted.unjudged.len() == self.scenario.expect.len()
     }
 
@@ -353,7 +350,7 @@ impl HuntReport<'_> {
         for claim in &self.sought {
             lines.extend(hung(UNCHECKED_HEAD, &format!("{claim}: no run of the hunt had this violation; try `run`")));
         }
-        for condition in only_for_searches(self.scenario) {
+        for condition in self.scenario.only_for_searches() {
             lines.extend(hung(
                 UNCHECKED_HEAD,
                 &format!("a condition of `explore`; add expect: [Always({condition:?})]"),

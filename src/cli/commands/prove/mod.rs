@@ -17,7 +17,7 @@ use pessimist_condition::{Condition, Problem};
 use pessimist_explore::Scorecard;
 use pessimist_explore::proof::{MOST_STATES, Prover, Refusal, Verdict, Work};
 use pessimist_report::proof::ProofReport;
-use pessimist_scenario::{Scenario, conditions_in, invariant, nearest, with_another_node};
+use pessimist_scenario::{Scenario, conditions_in, nearest};
 use pessimist_trace::grouped;
 use std::path::{Path, PathBuf};
 
@@ -101,7 +101,7 @@ pub fn prove(invocation: &Invocation, options: &Prove) -> Result<Exit, CliError>
     let mut scenario = load_by_name(invocation, &options.scenario, options.variant.as_deref())?;
     invocation.settings.note_ignored_by_search(&invocation.registry, &scenario);
     for group in &options.add {
-        scenario = with_another_node(&scenario, group)?;
+        scenario = scenario.with_another_node(group)?;
     }
     let conditions = conditions(invocation, options, &scenario)?;
     try_writing(&invocation.inputs, options.out.as_deref())?;
@@ -141,7 +141,7 @@ fn conditions(invocation: &Invocation, options: &Prove, scenario: &Scenario) -> 
         conditions.push(parsed(text, scenario).map_err(CliError::usage)?);
     }
     if conditions.is_empty() && options.file.is_none() {
-        conditions.extend(invariant(scenario).iter().take(if options.ask { 1 } else { usize::MAX }).cloned());
+        conditions.extend(scenario.invariant().iter().take(if options.ask { 1 } else { usize::MAX }).cloned());
     }
     if conditions.is_empty() {
         let condition = "never a, b: a.role = leader and b.role = leader";

@@ -10,7 +10,7 @@ use pessimist_check::Ruling;
 use pessimist_explain::{UNJUDGED_HEAD, headed};
 use pessimist_explore::hunt::{Find, GENERATION};
 use pessimist_explore::{EndedRun, Purpose, Retest, RetestError, Scorecard, needs_retest, retest};
-use pessimist_scenario::{RecordedRun, has_stored_model};
+use pessimist_scenario::RecordedRun;
 use pessimist_trace::{count_of, hung};
 
 /// Returns the exit code after a run. A regression test may first hunt again, and print the result.
@@ -28,7 +28,7 @@ pub fn exit(
     }
 
     let (ruling, lines) = match with_progress(invocation, prepared, opened.into())? {
-        Retest::Held { remark: Some(remark), idle } if has_stored_model(&prepared.scenario) => {
+        Retest::Held { remark: Some(remark), idle } if prepared.scenario.has_stored_model() => {
             let mut lines = hung("TEST  ", &format!("passed: the stored run does not fail, and {remark}"));
             lines.extend(idle.iter().flat_map(|note| hung("NOTE  ", note)));
             (Ruling::Held, lines)

@@ -10,8 +10,7 @@ use crate::progress::{interrupted, interruptible};
 use pessimist_explore::{ProcessMark, ProgramFiles, ProgramMark};
 use pessimist_node::{StableHasher, digest};
 use pessimist_program::{Language, split};
-use pessimist_scenario::is_maelstrom;
-use pessimist_scenario::{Failure, Origin, Runner, Scenario, origin_of};
+use pessimist_scenario::{Failure, Origin, Runner, Scenario};
 use pessimist_trace::{Digest, Lines};
 use std::collections::BTreeMap;
 use std::fs::File;
@@ -66,7 +65,7 @@ pub fn mark(
     seed: u64,
     out: &Path,
 ) -> Result<(ProgramMark, MarkedCode), CliError> {
-    let origin = origin_of(&invocation.registry, &scenario.protocol.name);
+    let origin = invocation.registry.origin_of(&scenario.protocol.name);
     // Sources are the same on all platforms, so their builds can share a sweep. A crate does not carry its own sources.
     let simulator = match invocation.sources.filter(|_| origin != Some(Origin::Crate)) {
         Some(sources) => {
@@ -101,7 +100,7 @@ fn process_mark(
         // The sweep reports the failure.
         Err(_) => String::new(),
     };
-    let named = if is_maelstrom(scenario) { &invocation.printer.bin } else { &invocation.program.named };
+    let named = if scenario.is_maelstrom() { &invocation.printer.bin } else { &invocation.program.named };
     let mut files = named.as_ref().map(|named| files_of(named)).unwrap_or_default();
     let out = out.canonicalize().ok();
     files.data.retain(|file| Some(file) != out.as_ref() && !invocation.program.has_changed_since_start(file));

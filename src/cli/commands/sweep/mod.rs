@@ -20,7 +20,7 @@ use pessimist_check::Property;
 use pessimist_explore::coverage::Reached;
 use pessimist_explore::sweep;
 use pessimist_explore::sweep::{Asked, Block, Ended, Failing, Gap, Header, Part, Recording, Swept, Tally};
-use pessimist_scenario::{Runner, Scenario, exclusion_note, is_regression_test, unchecked_note};
+use pessimist_scenario::{Runner, Scenario};
 use pessimist_trace::layout::GLUE;
 use pessimist_trace::{count_of, hung, plain};
 use rayon::ThreadPool;
@@ -94,7 +94,7 @@ pub fn sweep(invocation: &Invocation, sweep: &Sweep) -> Result<Exit, CliError> {
     let prepared = (&scenario, runner.as_ref());
     let marked = sweep.out.as_ref().map(|out| mark::mark(invocation, prepared, asked.seeds.start, out));
     let (mark, code) = marked.transpose()?.unzip();
-    let excluded = exclusion_note(&scenario, runner.as_ref());
+    let excluded = scenario.exclusion_note(runner.as_ref());
     let header = Header::new(&sweep.scenario, &scenario, &asked).marked(mark, excluded);
     let header = header.with_settings(invocation.settings.words());
     let pool = pool(sweep.jobs)?;
@@ -133,7 +133,7 @@ pub fn sweep(invocation: &Invocation, sweep: &Sweep) -> Result<Exit, CliError> {
             .iter()
             .for_each(|line| message!("{line}"));
     }
-    for note in tally.notes().into_iter().chain(unchecked_note(&scenario)).chain(kept_test_note(&scenario)) {
+    for note in tally.notes().into_iter().chain(scenario.unchecked_note()).chain(kept_test_note(&scenario)) {
         message!("{}", hung("note: ", &plain(&note)).join("\n"));
     }
     if before.0 > 0 {
@@ -152,7 +152,7 @@ pub fn sweep(invocation: &Invocation, sweep: &Sweep) -> Result<Exit, CliError> {
 /// Says that the seeds of a regression test are not the whole test.
 pub fn kept_test_note(scenario: &Scenario) -> Option<String> {
     let note = "this is a regression test, and these runs only repeat its stored steps. Only run and test also hunt for its bug again";
-    is_regression_test(scenario).then(|| note.to_owned())
+    scenario.is_regression_test().then(|| note.to_owned())
 }
 
 /// Returns the properties that the first of the failing seeds breaks. A sweep stores only sentences, so that seed runs again.

@@ -9,7 +9,7 @@ use crate::invocation::Invocation;
 use crate::output::print;
 use crate::prepared_run::PreparedRun;
 use crate::progress::Progress;
-use pessimist_check::{Measure, Miss, Ruling, miss};
+use pessimist_check::{Measure, Miss, Ruling};
 use pessimist_course::PublicTest;
 use pessimist_course::assignments::How;
 use pessimist_explain::headed;
@@ -147,7 +147,7 @@ fn describe(prepared: &PreparedRun, opened: &mut RecordedRun) -> (EventId, Vec<S
     };
     // The servers that have timed out are named below.
     if opened.judge.history().count(Measure::TimedOut) == 0 {
-        let describe = |expectation: &Expectation| match miss(&opened.judge, &expectation.claim, session.end())? {
+        let describe = |expectation: &Expectation| match opened.judge.miss(&expectation.claim, session.end())? {
             Miss::Unjudged => None,
             Miss::NeverHappened => Some(format!(
                 "at {}, the test still waits for the leader, entry or snapshot that its next step needs",

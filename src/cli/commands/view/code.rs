@@ -3,18 +3,17 @@
 use crate::invocation::Invocation;
 use pessimist_course::{Rules, SourceDocumentation, compiled_text};
 use pessimist_program::SourceFolder;
-use pessimist_scenario::is_maelstrom;
-use pessimist_scenario::{Origin, Scenario, origin_of};
+use pessimist_scenario::{Origin, Scenario};
 use pessimist_tui::{BoxText, Lesson, ReadSource};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 /// Adds the files of protocols in Rust to a lesson. A program's files come with its answers.
 pub fn with_code(lesson: Lesson, invocation: &Invocation, scenario: &Scenario) -> Lesson {
-    if is_maelstrom(scenario) {
+    if scenario.is_maelstrom() {
         return lesson.with_code(Arc::new(|_| Err("nodes for Maelstrom name no lines".to_owned())), None);
     }
-    let origin = origin_of(&invocation.registry, &scenario.protocol.name);
+    let origin = invocation.registry.origin_of(&scenario.protocol.name);
     let read: ReadSource = match (origin, invocation.sources.copied()) {
         (Some(Origin::BuiltIn), Some(sources)) => Arc::new(move |file| compiled_text(&sources, file)),
         (Some(Origin::BuiltIn), None) => Arc::new(|_| Err("only Pessimist itself has our sources".to_owned())),

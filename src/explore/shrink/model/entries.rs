@@ -6,14 +6,14 @@ use crate::hunt::Model;
 use crate::shrink::keep::Keep;
 use pessimist_kernel::{Action, Law, LinkSelector, MessageAction, NodeSelector, Pattern, Plan, Rule, Trigger};
 use pessimist_node::{SimSpan, SimTime};
-use pessimist_scenario::{Scenario, fault_entries, stored_model};
+use pessimist_scenario::Scenario;
 use pessimist_trace::Trace;
 
 /// Returns the plan whose rules may cause faults. Returns `None` for a schedule that does not say where its faults come from.
 pub fn plan_of_model(scenario: &Scenario, trace: &Trace, keep: &Keep) -> Option<Plan> {
     let hunted = match &keep.hunted {
         Some(content) => Scenario::parse(&scenario.name, content, None).ok(),
-        None => stored_model(scenario).ok().flatten().map(|stored| stored.scenario),
+        None => scenario.stored_model().ok().flatten().map(|stored| stored.scenario),
     };
     if let Some(hunted) = hunted {
         return Some(with_faults_of_hunt(&hunted));
@@ -21,7 +21,7 @@ pub fn plan_of_model(scenario: &Scenario, trace: &Trace, keep: &Keep) -> Option<
 
     let mut plan = scenario.plan.clone();
     if keep.is_find {
-        plan.rules.iter_mut().take(fault_entries(scenario).len()).for_each(|rule| generalize(rule, trace));
+        plan.rules.iter_mut().take(scenario.fault_entries().len()).for_each(|rule| generalize(rule, trace));
     }
     plan.schedule.is_none().then_some(plan)
 }
@@ -34,7 +34,7 @@ pub fn has_timed_faults(scenario: &Scenario) -> bool {
         (Trigger::On { nth, times, .. }, Action::Message(_)) => *nth > 1 || *times == 1,
         _ => true,
     };
-    scenario.plan.rules.iter().take(fault_entries(scenario).len()).any(is_timed)
+    scenario.plan.rules.iter().take(scenario.fault_entries().len()).any(is_timed)
 }
 
 /// Returns a scenario's plan with a further rule for each fault that its hunt can cause at any time.

@@ -15,7 +15,6 @@ mod triggers;
 
 use super::failure::recorded;
 use super::keep::Keep;
-use pessimist_check::fault_origins;
 use pessimist_kernel::{
     Action, Link, LinkAction, MessageAction, NodeAction, NodeSelector, Pattern, Plan, Rule, RuleId, Trigger, can_end,
     causes,
@@ -62,7 +61,7 @@ impl FaultModel {
     /// Returns whether some entry could cause each fault of a run.
     pub fn allows(&self, run: &RecordedRun, has_schedule: bool) -> bool {
         let trace = run.session.trace();
-        let origins = fault_origins(&run.judge);
+        let origins = &run.judge.details().fault_origins;
         let mut check = Check { model: self, trace, has_schedule, caused: vec![Vec::new(); self.plan.rules.len()] };
 
         for record in trace.faults().iter().filter(|record| !record.ends) {

@@ -15,7 +15,6 @@
 
 use super::super::reason::{PreparedScenario, Reason};
 use super::Case;
-use pessimist_check::run_details;
 use pessimist_kernel::{Act, CLIENTS, Cue, Footprint, Script};
 use pessimist_node::{LocalSpan, names_timer};
 
@@ -60,7 +59,7 @@ fn timeouts(reason: &Reason<'_>, prepared: &PreparedScenario, script: &Script) -
 }
 
 fn footprints(prepared: &PreparedScenario, script: &Script) -> Option<Vec<Footprint>> {
-    prepared.runner.footprints(prepared.scenario.plan.seed, script)
+    prepared.runner.scripts().footprints(prepared.scenario.plan.seed, script)
 }
 
 impl Case<'_> {
@@ -75,7 +74,7 @@ impl Case<'_> {
         let plan = &self.scenario().plan;
         let Ok(run) = self.runner().replanned(self.scheduled(plan)).judge(plan.seed) else { return true };
         let has_timer = self.script.cues.iter().any(|cue| matches!(cue.act, Act::Expire(..)));
-        run_details(&run.judge).clock_reads > if has_timer { 0 } else { 1 }
+        run.judge.details().clock_reads > if has_timer { 0 } else { 1 }
     }
 
     /// Returns whether any step has other effects if its node's clock jumps ahead before it.

@@ -82,7 +82,7 @@ impl Case<'_> {
         let mut script = self.script.clone();
         script.cues.pop();
 
-        let earlier = self.runner().rehearse(self.scenario().plan.seed, &script);
+        let earlier = self.runner().scripts().rehearse(self.scenario().plan.seed, &script);
         earlier.is_ok_and(|(judged, _)| judged.judge.violation(property).is_some())
     }
 

@@ -51,7 +51,7 @@ impl<'a> Case<'a> {
     pub fn from_run(reason: &'a Reason<'a>, prepared: &PreparedScenario) -> Option<Self> {
         let PreparedScenario { scenario, runner } = prepared;
         let seed = scenario.plan.seed;
-        let script = durations::without_timeouts(reason, prepared, runner.script(seed).ok()?)?;
+        let script = durations::without_timeouts(reason, prepared, runner.scripts().script(seed).ok()?)?;
         let mut tree = limits::stage_of(scenario);
         if let Some(expect) = tree::value(&scenario.tree, "expect").filter(|_| reason.sought.claim().is_some()) {
             // The judge follows a condition only if the scenario has a claim about it, and its keys must occur in the workload.
@@ -88,7 +88,8 @@ impl<'a> Case<'a> {
         if !reason.restarts && script.cues.iter().any(|cue| matches!(cue.act, Act::Restart(_))) {
             return None;
         }
-        let (mut judged, taken) = stage.prepared.runner.rehearse(stage.prepared.scenario.plan.seed, &script).ok()?;
+        let (mut judged, taken) =
+            stage.prepared.runner.scripts().rehearse(stage.prepared.scenario.plan.seed, &script).ok()?;
         judged.judge.limit_search(STATES);
         let event = reason.sought.in_judged(&judged.judge, judged.end)?.event?;
         let pairs = || script.cues.iter().zip(&taken).filter_map(|(cue, step)| Some((cue, step.as_ref()?)));
@@ -122,11 +123,12 @@ impl<'a> Case<'a> {
         match runner.replanned(self.scheduled(&scenario.plan)).judge(seed) {
             Ok(judged) => sought.is_absent_from(&judged),
             Err(Failure::Stuck(_)) if sought.is_safety() => {
-                runner.rehearse(seed, &self.script).is_ok_and(|(judged, _)| sought.is_absent_from(&judged))
+                runner.scripts().rehearse(seed, &self.script).is_ok_and(|(judged, _)| sought.is_absent_from(&judged))
             }
-            Err(Failure::Stuck(_)) => {
-                runner.rehearse_to_rest(seed, &self.script, true).is_ok_and(|judged| sought.is_absent_from(&judged))
-            }
+            Err(Failure::Stuck(_)) => runner
+                .scripts()
+                .rehearse_to_rest(seed, &self.script, true)
+                .is_ok_and(|judged| sought.is_absent_from(&judged)),
             Err(_) => false,
         }
     }
@@ -134,7 +136,7 @@ impl<'a> Case<'a> {
     /// Returns whether the protocol does not repair the failure if the run goes on.
     fn stays_broken(&self) -> bool {
         let (sought, seed) = (&self.reason.sought, self.scenario().plan.seed);
-        let rested = || self.runner().rehearse_to_rest(seed, &self.script, self.reason.knows_correct());
+        let rested = || self.runner().scripts().rehearse_to_rest(seed, &self.script, self.reason.knows_correct());
         !sought.is_about_the_end || rested().is_ok_and(|judged| sought.persists_in(judged))
     }
 
@@ -209,7 +211,7 @@ impl<'a> Case<'a> {
     /// give another run than removing it from the saved scenario.
     fn recorded_again(&self) -> Option<Case<'a>> {
         let plan = &self.scenario().plan;
-        self.with_cues(self.runner().replanned(self.scheduled(plan)).script(plan.seed).ok()?.cues)
+        self.with_cues(self.runner().replanned(self.scheduled(plan)).scripts().script(plan.seed).ok()?.cues)
     }
 
     /// Returns the groups in which a node crashes.
@@ -266,7 +268,7 @@ impl<'a> Case<'a> {
     fn record_again(&mut self) -> Option<Vec<Option<usize>>> {
         let plan = &self.scenario().plan;
         let (runner, seed) = (self.runner().replanned(self.scheduled(plan)), plan.seed);
-        let cues = runner.script(seed).ok()?.cues;
+        let cues = runner.scripts().script(seed).ok()?.cues;
         *self = self.with_cues(cues.clone()).filter(|case| case.script.cues == cues && case.events <= self.events)?;
         let run = runner.open(seed, Lines::None, &mut |_, _| true).ok()?;
         Some(trees::causes(&cues, run.session.trace()))

@@ -144,7 +144,7 @@ impl<'a> Case<'a> {
         tries.add_work(report.states * WORK_OF_STATE);
         let schedule = report.found?.schedule;
         let plan = Plan { schedule: Some(schedule), ..scenario.plan.clone() };
-        let script = runner.replanned(plan).script(scenario.plan.seed).ok()?;
+        let script = runner.replanned(plan).scripts().script(scenario.plan.seed).ok()?;
         let may_crash = |node| crashing_groups.contains(&scenario.plan.cluster.group_of(node).name);
         if script.cues.iter().any(|cue| matches!(cue.act, Act::Crash(node, _) if !may_crash(node))) {
             return None;
@@ -157,7 +157,7 @@ impl<'a> Case<'a> {
         if self.script.cues.len() > MAX_DETOUR_CUES {
             return false;
         }
-        let openings = self.runner().openings(self.scenario().plan.seed, &self.script).unwrap_or_default();
+        let openings = self.runner().scripts().openings(self.scenario().plan.seed, &self.script).unwrap_or_default();
         let mut detours: Vec<(usize, Act)> = Vec::new();
         for (index, acts) in openings.into_iter().enumerate() {
             for act in acts {

@@ -28,7 +28,7 @@ impl Case<'_> {
         let fields: Vec<String> = (1..=schedule.steps.len()).map(|step| fields_of_step(&mut opened, step)).collect();
         let (trace, broken) = (opened.session.trace(), self.failure_in(&opened));
         let notes: Vec<String> = (1..=schedule.steps.len())
-            .map(|step| describe_effects(trace, step, broken.as_ref(), self.runner().prints_notes()))
+            .map(|step| describe_effects(trace, step, broken.as_ref(), self.runner().protocol().prints_notes))
             .collect();
         let steps = notes.iter().zip(1..).map(|(note, step)| {
             // The first event of a step is the step itself. Its effects follow.

@@ -42,7 +42,7 @@ impl Case<'_> {
         let plan = &self.scenario().plan;
         let runner = self.runner().replanned(self.scheduled(plan));
         let run = runner.open(plan.seed, Lines::None, &mut |_, _| true).ok()?;
-        let forest = Forest::new(runner.script(plan.seed).ok()?.cues, run.session.trace());
+        let forest = Forest::new(runner.scripts().script(plan.seed).ok()?.cues, run.session.trace());
         let optional: Vec<usize> = (0..forest.cues.len()).filter(|index| forest.can_go(*index, only_roots)).collect();
         let kept = tries.reduce(optional.clone(), |kept| {
             let stays = forest.staying(&optional, kept);

@@ -221,7 +221,9 @@ impl Timed<'_> {
         let is_item = |path: &Path| path[0] == "protocol" && path[path.len() - 1].parse::<usize>().is_ok();
         let mut edits: Vec<Edit> =
             tree::parts(tree).into_iter().filter(is_item).map(|path| Edit::Without(vec![path])).collect();
-        for (name, span) in self.prepared.runner.durations().into_iter().filter(|(_, span)| *span > SimSpan::ZERO) {
+        for (name, span) in
+            self.prepared.runner.protocol().durations.iter().filter(|(_, span)| *span > SimSpan::ZERO).cloned()
+        {
             let shorter = [span.0 / 10, span.0 / 2].map(|nanos| times::rounded(SimSpan(nanos)));
             for shorter in [SimSpan::ZERO].into_iter().chain(shorter.into_iter().filter(|span| span.0 >= MILLISECOND))
             {

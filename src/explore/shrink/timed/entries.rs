@@ -6,7 +6,7 @@ use super::super::reason::{Reason, is_once};
 use super::super::tree;
 use super::times;
 use crate::counterfactual::{Counterfactual, MessageWord};
-use pessimist_check::{Claim, FaultOrigin, fault_origins};
+use pessimist_check::{Claim, FaultOrigin};
 use pessimist_kernel::{Action, Question, Rule};
 use pessimist_node::{
     ClockChange, Cluster, DiskMode, EventId, Fault, LossReason, NodeId, SimSpan, SortedSet, fault_links, quoted,
@@ -32,7 +32,8 @@ pub fn unrolled(reason: &Reason<'_>, scenario: &Scenario, list: &str, run: &Reco
     if is_workload && !reason.frees_operations() && reason.sought.claim().and_then(Claim::label).is_none() {
         return None;
     }
-    let mut entries = if is_workload { operations(trace) } else { faults(trace, fault_origins(&run.judge))? };
+    let mut entries =
+        if is_workload { operations(trace) } else { faults(trace, &run.judge.details().fault_origins)? };
     entries.retain(|entry| trace.record(entry.event).time() <= scenario.plan.until);
     // A label names one entry. If a claim is about a stream of operations, the operation that misses it gets the label.
     let deciding = reason.sought.claim().and_then(|claim| deciding_operation(claim, &run.judge, run.session.end()));

@@ -21,7 +21,7 @@ use edits::Edit;
 use pessimist_kernel::{Action, Plan, Trigger};
 use pessimist_node::{SimSpan, SimTime};
 use pessimist_scenario::syntax::Node;
-use pessimist_scenario::{RecordedRun, Scenario, fault_entries};
+use pessimist_scenario::{RecordedRun, Scenario};
 use std::sync::Arc;
 use targets::Targets;
 
@@ -383,7 +383,7 @@ impl<'a> Timed<'a> {
         }
         let has_schedule = prepared.scenario.plan.schedule.is_some();
         if let Some(model) = &reason.model
-            && (has_schedule || !fault_entries(&prepared.scenario).is_empty())
+            && (has_schedule || !prepared.scenario.fault_entries().is_empty())
         {
             model.allows(&recorded(prepared.runner.as_ref(), seed)?, has_schedule).then_some(())?;
         }

@@ -9,7 +9,6 @@ use super::edits::Edit;
 use super::{EVENTS_OF_STEP, Timed};
 use pessimist_kernel::{Action, Trigger};
 use pessimist_node::SimSpan;
-use pessimist_scenario::fault_entries;
 use pessimist_scenario::syntax::Node;
 
 /// Maximum number of outages that are combined, and of seeds for each combination. Our choice.
@@ -35,7 +34,7 @@ impl Timed<'_> {
     /// Returns the scenario without its faults of messages, and with each pair of its other faults, one directly after the other.
     fn with_few_outages(&self) -> Vec<Node> {
         let scenario = self.scenario();
-        let rules = &scenario.plan.rules[..fault_entries(scenario).len()];
+        let rules = &scenario.plan.rules[..scenario.fault_entries().len()];
         let path = |index: usize| vec!["faults".to_owned(), index.to_string()];
         let can_go = |index: &usize| {
             !matches!(rules[*index].action, Action::Mark) && self.reason.can_go(scenario, &path(*index))

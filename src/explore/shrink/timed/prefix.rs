@@ -11,8 +11,8 @@ use super::{Timed, times};
 use pessimist_check::Claim;
 use pessimist_kernel::{Action, Rule, Trigger};
 use pessimist_node::{SimSpan, SimTime};
+use pessimist_scenario::find_critical_step;
 use pessimist_scenario::syntax::Node;
-use pessimist_scenario::{fault_entries, find_critical_step};
 
 impl Timed<'_> {
     /// Returns the scenario without the faults and requests after its critical step, and with an early end. Returns `None` if the run has
@@ -56,7 +56,7 @@ impl Timed<'_> {
     /// Returns the tree without the entries that begin after a time, and with streams that end there.
     fn without_entries_after(&self, time: SimTime) -> Option<Node> {
         let scenario = self.scenario();
-        let faults = fault_entries(scenario).len();
+        let faults = scenario.fault_entries().len();
         let entries = faults + tree::entries(&scenario.tree, "workload").len();
 
         let (mut tree, mut gone) = (scenario.tree.clone(), Vec::new());

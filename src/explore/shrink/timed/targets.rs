@@ -9,7 +9,7 @@ use super::super::tree::Path;
 use super::edits::Edit;
 use pessimist_kernel::{Action, NodeSelector, Pattern, Rule, Trigger};
 use pessimist_node::EventId;
-use pessimist_scenario::{fault_entries, is_matching_send};
+use pessimist_scenario::is_matching_send;
 use pessimist_trace::{EventKind, Trace};
 use std::cell::LazyCell;
 
@@ -27,7 +27,7 @@ struct Target {
 impl Targets {
     pub fn from_run(PreparedScenario { scenario, runner }: &PreparedScenario) -> Targets {
         let run = LazyCell::new(|| recorded(runner.as_ref(), scenario.plan.seed));
-        let (faults, workload) = scenario.plan.rules.split_at(fault_entries(scenario).len());
+        let (faults, workload) = scenario.plan.rules.split_at(scenario.fault_entries().len());
 
         let target = |(fault, rule): (usize, &Rule)| {
             let Trigger::On { pattern: Pattern::Message(pattern), nth: nth @ 2.., .. } = &rule.trigger else {

@@ -7,7 +7,8 @@ use crate::diagram::telling::tables;
 use crate::moments::booted;
 use pessimist_explain::{Beat, Scene, Sign, is_repair};
 use pessimist_node::{EventId, Fact, Fault, Outcome};
-use pessimist_scenario::{Shown, ShownMoment, shown, shown_moments};
+use pessimist_scenario::Scenario;
+use pessimist_scenario::{Shown, ShownMoment};
 use pessimist_trace::count_of;
 use std::cmp::Reverse;
 
@@ -76,7 +77,7 @@ impl Drawing<'_> {
 
     /// Draws the moments that the scenario names. Returns `None` if the run reaches fewer than two, because one shows no change.
     pub(super) fn moments_of_scenario(&mut self) -> Option<Figure> {
-        let named = shown_moments(self.scenario?, self.session.trace());
+        let named = self.scenario?.shown_moments(self.session.trace());
         let found: Vec<ShownMoment> = named.iter().flatten().copied().collect();
         let reached = within_run(self.session, &found).len();
 
@@ -91,7 +92,7 @@ impl Drawing<'_> {
     /// Returns the tables of the nodes at the first and the last of the moments that the scenario names, if the run reaches two.
     pub fn state_tables(&mut self) -> Option<Beat> {
         let named: Vec<ShownMoment> =
-            shown_moments(self.scenario?, self.session.trace()).into_iter().flatten().collect();
+            self.scenario?.shown_moments(self.session.trace()).into_iter().flatten().collect();
         let [first, .., last] = within_run(self.session, &named)[..] else { return None };
 
         let Drawing { session, scenario, history, scenes, failures, .. } = self;
@@ -106,7 +107,8 @@ impl Drawing<'_> {
         let panels =
             Reader { session: &mut **session, scenario: *scenario, history, scenes, failures }.panels(&places);
 
-        let asks_for_keys = self.scenario.map_or(&[][..], shown).iter().any(|it| matches!(it, Shown::Keys(_)));
+        let asks_for_keys =
+            self.scenario.map_or(&[][..], Scenario::shown).iter().any(|it| matches!(it, Shown::Keys(_)));
         if asks_for_keys && !panels.iter().any(|panel| panel.has_keys()) {
             self.frame.omission += "show: no node has the map that Keys names. ";
         }

@@ -19,7 +19,7 @@ use super::runner::{CheckedRun, RecordedRun, Runner};
 use super::session::Session;
 use super::stalls::{lacks_progress, stall_lines};
 use aftermath::{Aftermath, named_nodes};
-use pessimist_check::{Claim, Miss, Ruling, Since, miss};
+use pessimist_check::{Claim, Miss, Ruling, Since};
 use pessimist_explain::{Beat, Caption, CaptionKind, Chart, ChartRequest, Importance, Sign};
 use pessimist_kernel::{CalmSettings, Plan, running_on};
 use pessimist_node::{EventId, Fault, SimTime};
@@ -72,7 +72,9 @@ impl Recovery {
         let event = self.turning_point()?;
         let mut chart = match self.step() {
             Some(critical) => {
-                session.mark_critical(critical, claim);
+                if let Some(simulation) = session.simulation(critical) {
+                    simulation.mark_critical(critical, claim);
+                }
                 session.chart(ChartRequest::new(critical))
             }
             None => Chart::of_steps("STEPS", event, Vec::new()),
@@ -133,7 +135,7 @@ pub fn find_critical_step(
     goes_on: &mut dyn FnMut(u32) -> bool,
 ) -> Option<Recovery> {
     let trace = run.session.trace();
-    let events_left = if runner.starts_processes() { PROCESS_EVENTS } else { EVENTS };
+    let events_left = if runner.protocol().starts_processes { PROCESS_EVENTS } else { EVENTS };
     let can_repeat =
         plan.schedule.is_none() && run.session.panic().is_none() && trace.len() * FEWEST_RUNS <= events_left;
     if !can_repeat || !misses_goal(run, claim) {
@@ -205,7 +207,7 @@ fn is_effect(trace: &Trace, event: EventId) -> bool {
 fn misses_goal(run: &RecordedRun, claim: &Claim) -> bool {
     let end = run.session.end();
     let is_count = matches!(claim, Claim::AtLeast(..) | Claim::AtMost(..));
-    let is_late = matches!(miss(&run.judge, claim, end), Some(Miss::Late(_) | Miss::Unjudged));
+    let is_late = matches!(run.judge.miss(claim, end), Some(Miss::Late(_) | Miss::Unjudged));
     lacks_progress(&run.judge, claim, end) && !is_count && !is_late
 }
 
@@ -275,7 +277,7 @@ impl Search<'_> {
             self.is_possible = true;
             self.events_left = self.events_left.checked_sub(run.events as usize)?;
 
-            let is_late = matches!(miss(&run.judge, self.claim, run.end), Some(Miss::Late(_)));
+            let is_late = matches!(run.judge.miss(self.claim, run.end), Some(Miss::Late(_)));
             if is_late || run.judge.ruling(self.claim, run.end).0 == Ruling::Held {
                 return Some(true);
             }
@@ -286,7 +288,7 @@ impl Search<'_> {
 
     /// Returns whether a calm end lacks the call or the moment that the claim is about, or has answered all its calls but lacks others.
     fn is_untested(&self, run: &CheckedRun) -> bool {
-        let missed = miss(&run.judge, self.claim, run.end);
+        let missed = run.judge.miss(self.claim, run.end);
         let lacks_subject = matches!(missed, Some(Miss::NeverHappened | Miss::Unjudged | Miss::Postponed));
 
         let calls = || run.judge.history().operations();

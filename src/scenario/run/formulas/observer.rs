@@ -4,7 +4,7 @@ use super::NameCheck;
 use super::functions::FollowedFunction;
 use crate::resolve::claims::without_not;
 use crate::run::states::{message, node_state};
-use pessimist_check::{Claim, Judge, Since, condition_of, measures_at};
+use pessimist_check::{Claim, Judge, Since, condition_of};
 use pessimist_condition::{
     Condition, Data, FieldPath, Follower, Message, Observed, Possible, Source, Truth, Vocabulary,
 };
@@ -201,7 +201,7 @@ impl Source for Moment<'_> {
     }
 
     fn measure(&self, name: &str) -> Option<u64> {
-        measures_at(self.counter?, self.time).measure(name)
+        self.counter?.measures_at(self.time).measure(name)
     }
 }
 

@@ -206,7 +206,7 @@ fn violation_at(
 }
 
 fn most_events(runner: &dyn Runner) -> usize {
-    if runner.starts_processes() { RECORDED_EVENTS } else { EVENTS }
+    if runner.protocol().starts_processes { RECORDED_EVENTS } else { EVENTS }
 }
 
 fn guess(run: &RunIndex, event: EventId) -> Causes {

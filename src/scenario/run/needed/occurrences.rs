@@ -6,7 +6,7 @@
 use super::parts::Part;
 use super::trials::events_until;
 use crate::run::runner::Runner;
-use pessimist_check::{FaultOrigin, fault_origins};
+use pessimist_check::FaultOrigin;
 use pessimist_kernel::{
     Action, Law, LinkAction, LinkSelector, NodeAction, NodeSelector, Pattern, Plan, Rule, RuleId, Trigger, breaks,
 };
@@ -59,7 +59,7 @@ fn occurrences<'a>(runner: &dyn Runner, plan: &Plan, trace: &'a Trace) -> Option
         let time = trace.get(event)?.time();
         Some(Occurrence { rule, record: trace.fault(event)?, time, lasting })
     };
-    Some(fault_origins(&run.judge).iter().map_while(occurrence).collect())
+    Some(run.judge.details().fault_origins.iter().map_while(occurrence).collect())
 }
 
 /// Returns a rule without label, delay and duration.

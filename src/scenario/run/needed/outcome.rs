@@ -2,7 +2,7 @@
 
 use crate::run::longer::LongerRuns;
 use crate::run::runner::{CheckedRun, Runner};
-use pessimist_check::{Claim, Ending, Judge, Miss, OperationHistory, Property, Violation, definition_of, miss};
+use pessimist_check::{Claim, Ending, Judge, Miss, OperationHistory, Property, Violation, definition_of};
 use pessimist_explain::{is_answer, missed_write};
 use pessimist_kernel::{Plan, StopReason};
 use pessimist_node::{EventId, Fact, FactKind, NodeId, SimSpan, SimTime};
@@ -89,7 +89,7 @@ fn decides_cheaply(run: &mut CheckedRun, property: Property) -> bool {
     }
 
     run.judge.limit_search(run.events.into());
-    miss(&run.judge, &Claim::Holds(property), run.end) != Some(Miss::Unjudged)
+    run.judge.miss(&Claim::Holds(property), run.end) != Some(Miss::Unjudged)
 }
 
 /// Iterates over the operations that begin or end in one of these events.
@@ -154,7 +154,7 @@ impl Outcome {
         let found = match self {
             Outcome::Broken(broken) => judged(&|run| broken.happens_again(&run.judge, sameness.at_same_node)),
             Outcome::False(_, claim) => {
-                judged(&|run| matches!(miss(&run.judge, claim, run.end), Some(Miss::False(_) | Miss::NotReached(_))))
+                judged(&|run| matches!(run.judge.miss(claim, run.end), Some(Miss::False(_) | Miss::NotReached(_))))
             }
             Outcome::Told(event) => {
                 opened().map(|it| (is_answered_again(trace, *event, it.trace()), it.trace().len()))

@@ -31,7 +31,7 @@ pub fn search(
     budget: usize,
     work: &Work,
 ) -> Option<Causes> {
-    let script = runner.script(plan.seed).ok()?;
+    let script = runner.scripts().script(plan.seed).ok()?;
     // Links and slow nodes only change the order of events, which is fixed here.
     let settings = settings(plan)
         .into_iter()
@@ -84,7 +84,7 @@ fn without(runner: &dyn Runner, plan: &Plan, script: &Script, left_out: &[&Remov
             Removable::Crash(event) => script.cues.retain(|cue| cue.event != *event),
         }
     }
-    let (_, taken) = runner.replanned(plan.clone()).rehearse(plan.seed, &script).ok()?;
+    let (_, taken) = runner.replanned(plan.clone()).scripts().rehearse(plan.seed, &script).ok()?;
     let steps = taken.into_iter().flatten().map(|(step, _)| step).collect();
     Some(Plan { schedule: Some(script.schedule(steps)), ..plan })
 }

@@ -31,7 +31,8 @@ fn inquire<T: DeserializeOwned>(
     question: Json,
 ) -> Result<T, NoAnswer> {
     require_states(session, events.end).map_err(NoAnswer::Refused)?;
-    let mut steps = session.program_steps(events);
+    let last = EventId(events.end.saturating_sub(1));
+    let mut steps = session.simulation(last).map_or(Vec::new(), |it| it.program_steps(events));
     let trace = session.trace();
     steps.retain(|step| node.is_none() || trace.node(step.event) == node);
     let first = steps.first().ok_or(NoAnswer::OtherLanguage)?;
@@ -41,7 +42,8 @@ fn inquire<T: DeserializeOwned>(
     };
     let request =
         json!({"question": question, "steps": steps.iter().map(|step| describe(step.event)).collect::<Json>()});
-    let answer = first.step.inquire(&steps, &request.to_string(), &|| !session.is_stopped())?;
+    let simulation = session.simulation(last).expect("it has given the steps");
+    let answer = first.step.inquire(&steps, &request.to_string(), &|| !simulation.is_stopped())?;
     serde_json::from_str(&answer)
         .map_err(|error| NoAnswer::Failed(format!("the answer of the program cannot be read: {error}")))
 }

@@ -139,7 +139,7 @@ impl TimerHistory {
 
     /// Names the handler of a step, with the last line that has requested an effect and has the timer's name, if there is one.
     fn place_in(&self, session: &mut dyn Session, step: EventId) -> Option<String> {
-        let mut located = session.locate(step)?;
+        let mut located = session.simulation(step)?.locate(step)?;
         let places = &located.places;
         let names_timer = |line: &pessimist_node::SourceLine| {
             let text = places.files.iter().find(|(file, _)| *file == line.file)?.1.as_ref().ok()?;

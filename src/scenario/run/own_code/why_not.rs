@@ -6,6 +6,7 @@ use super::writes::field_history;
 use crate::run::formulas::NEVER_FILLED;
 use crate::run::session::Session;
 use crate::run::stalls::{Locator, add_code_and_timers};
+use pessimist_condition::Observed;
 use pessimist_condition::{Condition, Demand, Step};
 use pessimist_explain::{Wanted, condition_in, observe_facts, why_not, why_not_lines};
 use pessimist_node::{EventId, NodeId, SourceLine};
@@ -87,7 +88,7 @@ fn by_own_fields(
     if !condition.reads_states() {
         return None;
     }
-    let changes = session.observe(condition)?.steps.ok()?;
+    let changes = observe(session, condition)?.steps.ok()?;
     let was_true = changes.iter().any(|change| change.event <= at && change.holds == Some(true));
 
     let has_terms = session.trace().facts().any(|(.., fact)| fact.term().is_some());
@@ -101,7 +102,7 @@ fn by_own_fields(
 fn why_not_fact(session: &mut dyn Session, wanted: &Wanted, at: EventId) -> WhyNotAnswer {
     let mut absence = why_not(session.trace(), wanted, at);
     if let Wanted::Returned(_) = wanted {
-        let place: Locator = |session, event| session.locate(event)?.describe();
+        let place: Locator = |session, event| session.simulation(event)?.locate(event)?.describe();
         add_code_and_timers(session, &mut absence.found, at, Some(place));
     }
 
@@ -116,7 +117,7 @@ fn why_not_fact(session: &mut dyn Session, wanted: &Wanted, at: EventId) -> WhyN
 /// Returns the moments at which a condition becomes true, false or unknown, each with the first event of its step. Fails if the
 /// condition has a mistake, or needs states that are not known.
 pub fn condition_steps(session: &mut dyn Session, condition: &Arc<Condition>) -> Result<Vec<Step>, String> {
-    let with_states = if condition.reads_states() { session.observe(condition) } else { None };
+    let with_states = if condition.reads_states() { observe(session, condition) } else { None };
     let observed = match (with_states, condition.beyond_facts()) {
         (Some(observed), _) => observed,
         (None, Some(part)) => return Err(format!("{part} needs the states of nodes, and this trace has none")),
@@ -176,4 +177,10 @@ fn add_last_writes(session: &mut dyn Session, condition: &Condition, at: EventId
         answer.lines.extend(history.rows(session.trace(), 0, rows));
     }
     answer.event = histories.iter().filter_map(|history| Some(history.writes.last()?.event())).max();
+}
+
+/// Judges a condition after each step; `None` unless all states are known.
+fn observe(session: &mut dyn Session, condition: &Arc<Condition>) -> Option<Observed> {
+    let last = session.trace().ids().next_back()?;
+    session.simulation(last)?.observe(condition)
 }

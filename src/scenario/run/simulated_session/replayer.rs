@@ -5,11 +5,12 @@ use crate::run::formulas::function_called;
 use crate::run::needed::{Findings, causes_behind, causes_of_false, names_events};
 use crate::run::prepared::{runner, runner_with};
 use crate::run::session::Session;
+use crate::run::simulation::Simulation;
 use crate::run::spread::{answer, spread};
 use crate::run::tape::record;
 use pessimist_check::{Claim, condition_of};
 use pessimist_explain::{Blame, Causes, Replayer, Spread, Tape};
-use pessimist_kernel::{Plan, Replacement, World, replace_operations};
+use pessimist_kernel::{Plan, Replacement, World};
 use pessimist_node::{Datum, EventId, Node, NodeId, OperationId};
 use pessimist_trace::{Change, Tree, outline_of};
 use std::ops::Range;
@@ -57,7 +58,7 @@ impl<N: Node> Replayer for Run<N> {
     fn causes(&mut self, event: EventId) -> Option<Causes> {
         let (plan, trace) = (self.last.plan(), &*self.trace);
         if let Some(claim) = self.false_claim(event) {
-            let runner = runner_with::<N>(plan, self.config.clone(), self.claims.clone(), self.names.clone());
+            let runner = runner_with::<N>(plan, self.config.clone(), self.claims.clone(), Some(self.names.clone()));
             return causes_of_false(&*runner, plan, trace, (event, claim), &self.work);
         }
 
@@ -85,7 +86,7 @@ impl<N: Node> Replayer for Run<N> {
         // Rules that name events would hit others. A checkpoint does not serve, because it has the delays of the unchanged run.
         let plan = Some(self.last.plan()).filter(|plan| !names_events(plan))?;
         let mut world = World::<N>::new(Arc::new(Plan::clone(plan)), self.config.clone());
-        replace_operations(&mut world, vec![replacement]);
+        world.replace_operations(vec![replacement]);
         answer(world, &self.trace, operation, &self.work)
     }
 

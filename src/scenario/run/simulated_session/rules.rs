@@ -1,22 +1,21 @@
 //! Repeats steps of a run to find the rules that their handlers declare.
 
 use super::Run;
-use pessimist_kernel::applied_rules;
 use pessimist_node::{AppliedRule, EventId, Node, Rule, RuleBox, RuleLog, RuleUse};
 use pessimist_trace::EventKind;
 use std::ops::Range;
 
 impl<N: Node> Run<N> {
-    /// Does the work of [`Session::rules_at`](super::Session::rules_at).
+    /// Does the work of [`Simulation::rules_at`](super::Simulation::rules_at).
     pub(super) fn rules_of_step(&mut self, at: EventId) -> Vec<AppliedRule> {
         let Some(log) = log_for(&self.claims.rule_boxes, &|_, _| true) else { return Vec::new() };
         let Some(step) = self.deciding_step(at) else { return Vec::new() };
 
         self.seek(step, &mut ());
-        applied_rules(self.before.clone(), step.0..step.0 + 1, log, usize::MAX)
+        self.before.clone().applied_rules(step.0..step.0 + 1, log, usize::MAX)
     }
 
-    /// Does the work of [`Session::rules_in`](super::Session::rules_in).
+    /// Does the work of [`Simulation::rules_in`](super::Simulation::rules_in).
     pub(super) fn rules_of_steps(
         &self,
         events: Range<u32>,
@@ -25,7 +24,7 @@ impl<N: Node> Run<N> {
     ) -> Vec<AppliedRule> {
         let Some(log) = log_for(&self.claims.rule_boxes, is_wanted) else { return Vec::new() };
         let end = events.end.min(self.whole_events());
-        applied_rules(self.checkpoint_before(events.start), events.start..end, log, most)
+        self.checkpoint_before(events.start).applied_rules(events.start..end, log, most)
     }
 
     /// Returns the event whose handler has decided on an event. For a sync and all that has waited for it, that is an earlier step.

@@ -7,7 +7,7 @@ pub(super) use recording::record;
 pub use replay::TRIAL_GUARD;
 
 use pessimist_explain::{Replay, Tape, TapedStep};
-use pessimist_kernel::{World, pending_effects};
+use pessimist_kernel::World;
 use pessimist_node::{ClockReading, Cluster, Disk, Effect, EventId, Node, NodeId, Operation, SortedMap};
 use pessimist_trace::{Change, Tree, changes, outline_of};
 use std::sync::{Arc, OnceLock};
@@ -62,7 +62,7 @@ impl<N: Node> Machine<N> {
             machine.switch(timer, true);
         }
 
-        machine.apply(pending_effects(world, node), usize::MAX);
+        machine.apply(world.pending_effects(node), usize::MAX);
         machine
     }
 

@@ -2,7 +2,7 @@
 
 use super::{Details, Input, Machine, Recording};
 use pessimist_explain::{Tape, TapedStep};
-use pessimist_kernel::{HandlerCall, World, take_calls};
+use pessimist_kernel::{HandlerCall, World};
 use pessimist_node::{Disk, Effect, Event, EventId, Node, NodeId, Sink, SortedMap, What};
 use std::ops::Range;
 use std::sync::{Arc, OnceLock};
@@ -27,10 +27,10 @@ pub fn record<N: Node>(mut world: World<N>, config: &N::Config, events: Range<u3
         },
     };
 
-    take_calls(&mut world);
+    world.take_calls();
     while world.events() < events.end {
         let over = world.step(&mut (&mut recorder as &mut dyn Sink<N>));
-        recorder.add(take_calls(&mut world));
+        recorder.add(world.take_calls());
         if over.is_some() {
             break;
         }

@@ -10,7 +10,7 @@ use crate::gauges::{Gauges, is_client};
 use crate::moments::{booted, end_of_handler};
 use pessimist_explain::{History, Scene, sorted_distinct};
 use pessimist_node::{EventId, Fault, NodeId, SharedSort, SimTime};
-use pessimist_scenario::{ChangeForm, Flight, Scenario, Session, ShownMoment, shown};
+use pessimist_scenario::{ChangeForm, Flight, Scenario, Session, ShownMoment};
 use pessimist_trace::{EventKind, FaultRecord, Trace, as_sentence, event_text, fault_text, lane_name};
 
 /// Maximum number of messages in flight that a panel lists. If any panel has more, they are only counted. Our choice.
@@ -137,7 +137,7 @@ impl Reader<'_> {
     /// Reads one panel. `since` is the last event of the panel before it.
     fn panel(&mut self, gauges: &Gauges, place: Place, since: Option<EventId>) -> Panel {
         let picture = self.session.picture(place.last);
-        let shown = self.scenario.map_or(&[][..], shown);
+        let shown = self.scenario.map_or(&[][..], Scenario::shown);
         let cluster = self.session.trace().cluster().clone();
         let read = |node| Cell::read(self.session, self.history, gauges, shown, &picture, (place.last, node));
         let cells: Vec<Cell> = cluster.ids().map(read).collect();

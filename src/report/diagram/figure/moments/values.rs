@@ -58,16 +58,18 @@ impl Cell {
     ) -> Cell {
         let gauges = gauges.read(session, history, at, node);
         let names_fields = shown.iter().any(|shown| matches!(shown, Shown::Field(_) | Shown::Keys(_)));
-        let state = names_fields.then(|| session.whole_state(at, node)).flatten();
+        let state = names_fields.then(|| session.simulation(at)?.whole_state(at, node)).flatten();
         let keys = state.as_ref().and_then(|state| keys(state, shown));
 
         let status = history.status(node, at);
         let crash = status.silent_since.filter(|_| status.has_crashed());
-        let lost = crash.map_or(0, |crash| session.lost_writes(crash, node));
+        let lost = crash.map_or(0, |crash| session.simulation(crash).map_or(0, |it| it.lost_writes(crash, node)));
 
         // A log is drawn even while its node is down, and the phrases would repeat it.
         let shows_disk = crash.is_some() && log_of(&gauges).is_none();
-        let on_disk = shows_disk.then(|| on_disk(&session.disk_phrases(at, node))).flatten();
+        let on_disk = shows_disk
+            .then(|| on_disk(&session.simulation(at).map_or(Vec::new(), |it| it.disk_phrases(at, node))))
+            .flatten();
 
         let own = &picture.nodes[node.index()];
         let source = Source { trace: session.trace(), at, node, own, state: state.as_ref() };

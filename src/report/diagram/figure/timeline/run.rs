@@ -10,7 +10,7 @@ use crate::diagram::model::{Diagram, Fate, Message, Source};
 use crate::diagram::notes::{Weight, note};
 use pessimist_explain::{End, sorted_distinct};
 use pessimist_node::{Datum, EventId, Fact, Fault, NodeId, Outcome, SharedSort, Stamp};
-use pessimist_scenario::{Layer, Scenario, Shown, shown};
+use pessimist_scenario::{Layer, Scenario, Shown};
 use pessimist_trace::{
     EventKind, MOST_DRAWN, OperationRecord, Trace, count_of, event_words, lane_name, operation_words, plain,
     result_words,
@@ -39,7 +39,7 @@ pub struct Window<'a> {
 
 /// Returns the layers that a scenario names, or else all. The messages are left out if there are too many.
 pub fn layers(scenario: Option<&Scenario>, trace: &Trace, events: &Range<u32>) -> Vec<Layer> {
-    let named = scenario.map_or(&[][..], shown).iter().find_map(|shown| match shown {
+    let named = scenario.map_or(&[][..], Scenario::shown).iter().find_map(|shown| match shown {
         Shown::Timeline(layers) if !layers.is_empty() => Some(layers.clone()),
         _ => None,
     });

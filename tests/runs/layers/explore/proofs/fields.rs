@@ -5,7 +5,6 @@ use super::election::{Election, Msg, Node};
 use super::{answer, resized};
 use pessimist::scenario::Registry;
 use pessimist_explore::proof::{MOST_STATES, Prover};
-use pessimist_scenario::invariant;
 use std::collections::BTreeMap;
 
 const MODEL: Election = Election { servers: 2, terms: 1 };
@@ -54,7 +53,7 @@ fn all_subsets_agree_for_the_fields_of_two_servers() {
     let runner = Registry::standard().prepare(&scenario).unwrap();
     let prover = || Prover::new(&scenario, runner.as_ref(), MOST_STATES).unwrap();
     let (mut by_fields, mut by_whole_states) = (prover(), prover().with_most_trials(0));
-    let (conditions, effects) = (invariant(&scenario), effects());
+    let (conditions, effects) = (scenario.invariant(), effects());
     let mut only_for_whole_states = 0;
     for subset in 1..1 << conditions.len() {
         let allowed = effects.iter().filter(|(before, _)| *before & subset == 0);

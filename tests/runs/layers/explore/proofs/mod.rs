@@ -17,7 +17,6 @@ use paxos::Paxos;
 use pessimist::scenario::{Registry, Scenario, library};
 use pessimist_condition::Condition;
 use pessimist_explore::proof::{Failure, MOST_STATES, Prover, Verdict};
-use pessimist_scenario::invariant;
 
 /// Returns a built-in scenario in which some texts are replaced.
 fn resized(name: &str, changes: &[(&str, &str)]) -> Scenario {
@@ -51,7 +50,7 @@ fn compare(scenario: &Scenario, model: &impl Model, more: &[&str], stride: usize
     let prover = Prover::new(scenario, runner.as_ref(), MOST_STATES).expect("the scenario allows a proof");
     // This brute force lists whole states. The module `fields` compares the states that are built from single fields.
     let mut prover = prover.with_most_trials(0);
-    let mut conditions = invariant(scenario).to_vec();
+    let mut conditions = scenario.invariant().to_vec();
     let whole = (1 << conditions.len()) - 1;
     conditions.extend(
         more.iter().map(|text| Condition::parse_for_proof(text, &scenario.plan.cluster).expect("a condition")),

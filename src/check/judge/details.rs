@@ -1,7 +1,6 @@
-//! Planned faults that did not happen or had no effect. The events do not show them, so the simulator reports them at the end of a run.
+//! The details of a run that its events do not show, such as planned faults that did not happen. The simulator reports them at the end.
 
 use super::Judge;
-use super::early_end::{Livelock, TooShort};
 use pessimist_node::{EventId, FactKind, SimSpan, SimTime};
 
 /// The reason why a planned fault or repair never happened, or did nothing.
@@ -48,29 +47,15 @@ pub struct FaultOrigin {
     pub lasting: Option<SimSpan>,
 }
 
-/// Returns the origins of the faults, in the order of the run. A run that was not simulated has none.
-pub fn fault_origins(judge: &Judge) -> &[FaultOrigin] {
-    &judge.fault_origins
-}
-
-/// Records the origins of the faults.
-pub fn set_fault_origins(judge: &mut Judge, origins: Vec<FaultOrigin>) {
-    judge.fault_origins = origins;
-}
-
-/// Returns the faults that never happened, each with its position in the scenario.
-pub fn skipped_faults(judge: &Judge) -> &[(usize, Skip)] {
-    &judge.skipped
-}
-
-/// Records the faults that never happened.
-pub fn set_skipped_faults(judge: &mut Judge, skipped: Vec<(usize, Skip)>) {
-    judge.skipped = skipped;
-}
-
-/// Details of a run that its events do not show. The simulator reports them at the end.
+/// All that the simulator knows at the end of a run, and its events do not show.
 #[derive(Clone, Debug, Default)]
 pub struct RunDetails {
+    /// Whether the run has ended because nothing more could happen. Then more time would not have helped an open request.
+    pub is_quiet: bool,
+    /// The origins of the faults, in the order of the run.
+    pub fault_origins: Vec<FaultOrigin>,
+    /// The faults that never happened or did nothing, each with its position in the scenario.
+    pub skipped_faults: Vec<(usize, Skip)>,
     /// The number of calls of handlers that have asked for the time.
     pub clock_reads: u32,
     /// The number of steps in the schedule of a regression test that could not happen.
@@ -79,12 +64,6 @@ pub struct RunDetails {
     pub idle_handlers: Option<Vec<String>>,
     /// Whether an error in the protocol's code has ended the run.
     pub code_has_failed: bool,
-    /// The claims that are false only because the run has ended too early. They are not judged.
-    pub too_short: Vec<TooShort>,
-    /// The claims that are true only because the run has ended at a lucky moment.
-    pub livelocks: Vec<Livelock>,
-    /// Sentences about the claims that stay broken in a longer run, if that run shows more.
-    pub later_notes: Vec<String>,
     /// The planned ends of the faults that are still in force, each with the position of its entry.
     pub pending_repairs: Vec<(usize, SimTime)>,
     /// The last arrival of the messages that have been in flight for half of the run, if there are any.
@@ -114,12 +93,14 @@ impl HeldUp {
     }
 }
 
-/// Returns the details of a run. One that was not simulated has the defaults.
-pub fn run_details(judge: &Judge) -> &RunDetails {
-    &judge.details
-}
+impl Judge {
+    /// Returns the details of the run. One that was not simulated has the defaults.
+    pub fn details(&self) -> &RunDetails {
+        &self.details
+    }
 
-/// Returns the details for the simulator to fill in.
-pub fn run_details_mut(judge: &mut Judge) -> &mut RunDetails {
-    &mut judge.details
+    /// Tells the judge that its run has ended, and how.
+    pub fn end_run(&mut self, details: RunDetails) {
+        self.details = details;
+    }
 }
