@@ -100,22 +100,32 @@ fn examples(model: &mut dyn Model, cluster: &Cluster) -> Vocabulary {
     }
 
     let (mut states, mut messages) = (SortedSet::new(), SortedSet::new());
-    let mut tried = SortedSet::new();
+    let mut trials_left = MOST_TRIALS;
     while !(new_states.is_empty() && new_messages.is_empty()) {
+        let (mut fresh_states, mut fresh_messages) = (SortedSet::new(), SortedSet::new());
         for state in new_states.drain(..).filter(|state| states.insert(*state)) {
             vocabulary.add_state(state.node, &model.state(state, cluster).record);
+            fresh_states.insert(state);
         }
         for number in new_messages.drain(..) {
             let message = model.message(number, cluster);
             vocabulary.add_message(&message);
-            messages.insert((message.to, number));
+            if messages.insert((message.to, number)) {
+                fresh_messages.insert((message.to, number));
+            }
         }
-        let trials = states.iter().flat_map(|state| {
-            let arrivals = messages.range((state.node, 0)..=(state.node, u32::MAX)).map(|(_, number)| Some(*number));
-            [None].into_iter().chain(arrivals).map(|message| (*state, message))
+
+        // A counter gives one fresh state in each round, so a round must not look at the pairs that were tried before.
+        let waiting = if fresh_messages.is_empty() { &fresh_states } else { &states };
+        let trials = waiting.iter().flat_map(|state| {
+            let is_fresh = fresh_states.contains(state);
+            let untried = if is_fresh { &messages } else { &fresh_messages };
+            let arrivals = untried.range((state.node, 0)..=(state.node, u32::MAX)).map(|(_, number)| Some(*number));
+            is_fresh.then_some(None).into_iter().chain(arrivals).map(|message| (*state, message))
         });
-        let left = MOST_TRIALS - tried.len();
-        for (state, message) in trials.filter(|trial| tried.insert(*trial)).take(left) {
+
+        for (state, message) in trials.take(trials_left) {
+            trials_left -= 1;
             for (after, sent) in model.steps(state, message).into_iter().flatten().flat_map(|step| step.outcome) {
                 new_states.push(after);
                 new_messages.extend(sent);
