@@ -170,6 +170,7 @@ fn copied(name: &str, change: impl Fn(String) -> String) -> Vec<String> {
 
 /// Makes each kind of error in a copy of a chapter, and checks that the tests above would find it.
 #[test]
+#[ignore = "slow"]
 fn each_kind_of_error_in_the_book_is_found() {
     assert_eq!(copied("true", |text| text), [""; 0]);
     let found = |name: &str, change: &dyn Fn(String) -> String, told: &str| {

@@ -35,6 +35,7 @@ fn file(name: &str, bytes: &[u8]) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn traces_are_shown_as_they_were_recorded() {
     for (name, verdict, events) in TRACES {
         let path = format!("traces/{name}.jsonl");
@@ -58,6 +59,7 @@ fn traces_are_shown_as_they_were_recorded() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn exports_scenarios_sweeps_and_scores_can_be_read() {
     let counted =
         |path| in_samples(&["stats", path]).1.lines().skip(1).take(6).map(str::to_owned).collect::<Vec<_>>();

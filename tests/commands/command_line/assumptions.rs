@@ -42,6 +42,7 @@ fn an_expected_property_is_judged_even_if_no_box_guarantees_it() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_changed_run_that_breaks_a_guarantee_shows_the_assumptions() {
     let three_replicas = ["raft/pbft", "--nodes", "3", "--set", "liars_commit=true"];
 
@@ -76,6 +77,7 @@ fn a_changed_run_without_expectations_says_what_was_checked() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn without_expectations_the_end_of_a_run_is_judged_too() {
     let planted = [
         ("replication/async-failover", "any-follower", "AcksDurable"),

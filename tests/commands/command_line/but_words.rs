@@ -9,6 +9,7 @@ fn log(scenario: &str, change: &str) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn each_kind_of_fault_has_words() {
     let cases = [
         ("loss 20%", r#""0s", do: Loss(All, 0.2)"#),

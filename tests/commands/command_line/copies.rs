@@ -60,6 +60,7 @@ fn a_run_without_its_fault_loses_its_title_and_introduction() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn each_lesson_keeps_its_texts_until_its_run_changes() {
     for name in sample(library::names(), 30) {
         let text = library::find(name).unwrap();

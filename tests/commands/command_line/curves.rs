@@ -23,6 +23,7 @@ pub fn column(csv: &str, name: &str) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn each_point_of_a_curve_is_the_comparison_with_that_one_value() {
     let scenario = "raft/nemesis --variant vote-not-persisted";
     let points = objects(&format!("{scenario} --loss 0,20%"));

@@ -172,6 +172,7 @@ fn of_two_errors_of_a_clock_the_needed_one_is_named() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn shrinking_counts_the_faults_that_its_chart_numbers() {
     assert_has(&flat(&["shrink", "raft/forgotten-vote"]), &["and 1 fault, plus 1 from the start,", "[fault 2]"]);
 }

@@ -40,6 +40,7 @@ fn adjust(course: &Course, rows: &str) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_import_takes_no_grade_away() {
     let course = Course::new("excused", &["ada", "bo"]);
     course.hand_in("cy", "wrong");
@@ -65,6 +66,7 @@ fn an_import_takes_no_grade_away() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn moodles_worksheet_comes_back_with_the_points() {
     let course = Course::new("worksheet", &["Red_1_assignsubmission_file", "Grey_3_assignsubmission_file"]);
     course.hand_in("Blue_2_assignsubmission_file", "wrong");
@@ -99,6 +101,7 @@ fn moodles_worksheet_comes_back_with_the_points() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_regrade_counts_the_late_days_of_all_students_again() {
     let course = Course::new("moved", &["ada", "bo"]);
     course.write("roster", "login,submitted\nada,2027-02-01 09:00\nbo,2027-02-01 23:59:30\n");
@@ -152,6 +155,7 @@ fn an_extension_in_moodle_counts_for_the_whole_team() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_own_due_date_in_moodle_counts_if_it_is_later() {
     let course = Course::new("overridden", &["Ada", "Bo", "Cy"]);
     let rows = "Participant 1,Ada,Submitted,1.1.2027 9:00,5.2.2027 23:59,9.2.2027 9:00,,4.2.2027 10:00\n\

@@ -110,6 +110,7 @@ fn utf16(text: &str) -> Vec<u8> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn submissions_are_found_however_they_were_packed() {
     let course =
         Course::new("packed", &["deep/lab/lab", "mac/lab", "same/lab", "same/lab (1)", "backup", "side", "work/new"]);

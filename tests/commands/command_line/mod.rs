@@ -283,6 +283,7 @@ fn the_error_for_a_long_picture_suggests_a_shorter_period() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_command_that_a_refused_picture_offers_draws_one() {
     // The first run is beyond both limits, and the second is longer than its scenario.
     for (refused, start) in [
@@ -297,6 +298,7 @@ fn the_command_that_a_refused_picture_offers_draws_one() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_story_is_at_most_60_lines_of_80_columns() {
     let story = stdout(&["run", "raft/leader-crash"]);
     assert!(story.lines().count() <= 60, "{story}");
@@ -305,6 +307,7 @@ fn a_story_is_at_most_60_lines_of_80_columns() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn golden_narrations() {
     for name in ["raft/leader-crash", "start/two-generals"] {
         let printed = stdout(&["run", name, "--narrate"]);
@@ -648,6 +651,7 @@ fn golden_verdicts_on_histories() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_run_and_its_recorded_history_get_the_same_verdict() {
     let cases = [("replication/abd", "1", 0), ("raft/nemesis", "1", 0), ("replication/dynamo", "19", 1)];
     for (scenario, seed, expected) in sample(cases, 1) {

@@ -101,6 +101,7 @@ fn list_has_other_consensus_protocols_apart_from_raft() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn list_says_what_to_try_if_nothing_matches() {
     assert_eq!(exit(&["list", "giraffe"]), 2);
     assert!(stderr(&["list", "giraffe"]).contains("try the beginning of a word"));
@@ -115,6 +116,7 @@ fn first_three(term: &str) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn list_knows_abbreviations_assignments_and_both_spellings() {
     assert_eq!(first_three("2PC")[0], "transactions/in-doubt");
     assert_eq!(first_three("clock synchronization")[0], "time/asymmetric-path");

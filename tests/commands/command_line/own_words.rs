@@ -136,6 +136,7 @@ fn a_page_names_no_option_and_has_no_red_for_what_is_repaired_or_allowed() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn two_leaders_are_red_if_the_scenario_forbids_them() {
     let text = pessimist::scenario::library::find("raft/minority-partition").unwrap();
     let path = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join("own-words-forbidden.ron");

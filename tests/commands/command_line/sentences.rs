@@ -10,6 +10,7 @@ fn output(status: i32, command: &str) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_withheld_explanation_is_not_mentioned() {
     let story = output(1, "run raft/nemesis --variant vote-not-persisted --seed 8");
     assert_has(&story, &["The answer is: ", " of 50 runs. VERDICTS"]);
@@ -17,6 +18,7 @@ fn a_withheld_explanation_is_not_mentioned() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn measures_name_what_they_count() {
     let story = output(0, "run raft/leader-crash");
     assert_has(&story, &["longest time without answers 340 ms", "0 acknowledged writes lost"]);

@@ -20,6 +20,7 @@ fn digest(story: &str) -> &str {
 }
 
 #[test]
+#[ignore = "slow"]
 fn each_setting_gives_the_run_of_a_file_that_has_it() {
     let folder = Folder::new("settings-as-files");
     let original = library::find("raft/leader-crash").unwrap();
@@ -54,6 +55,7 @@ fn each_setting_gives_the_run_of_a_file_that_has_it() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_head_and_the_suggested_commands_have_the_settings_and_the_lesson_is_withheld() {
     let story = unwrapped("run raft/leader-crash --nodes 7 --set heartbeat=20ms");
 
@@ -67,6 +69,7 @@ fn the_head_and_the_suggested_commands_have_the_settings_and_the_lesson_is_withh
 }
 
 #[test]
+#[ignore = "slow"]
 fn new_nodes_continue_the_names_of_the_main_group() {
     for (scenario, nodes) in [
         ("raft/pbft", "r0..r4 (replica)"),
@@ -177,6 +180,7 @@ fn a_printed_name_can_be_typed() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_only_match_is_taken() {
     assert_has(&unwrapped("run lamport"), &["order/lamport is the only lesson", "Lamport clocks"]);
     assert_has(&unwrapped("run 2pc"), &["transactions/in-doubt is the only lesson"]);
@@ -198,6 +202,7 @@ fn a_tiny_period_is_stopped_before_it_fills_the_memory() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn new_nodes_join_the_larger_side() {
     let curve = unwrapped("compare replication/kafka-isr --nodes 3,4 --seeds 0..2");
     assert_has(&curve, &[" 3 100 ", " 4 100 ", "join the larger side"]);

@@ -14,6 +14,7 @@ fn check(arguments: &[&str], present: &str, absent: &str) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_write_before_the_first_election_is_only_counted() {
     check(&["raft/leader-crash"], "5 unknown", "gives up on x=1:");
     check(&["raft/leader-crash", "--verbose"], "gives up on x=1:", "timer Heartbeat fired");

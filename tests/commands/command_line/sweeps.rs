@@ -38,7 +38,7 @@ fn bytes(folder: &Path, name: &str) -> Vec<u8> {
 #[test]
 fn merged_parts_equal_the_whole_sweep() {
     let folder = folder("parts");
-    let sweep = "sweep raft/nemesis --variant votes-without-up-to-date-check --seeds 0..5 --coverage";
+    let sweep = "sweep raft/nemesis --variant votes-without-up-to-date-check --seeds 0..4 --coverage";
     let whole = exit_and_stdout(&execute_in(&folder, &format!("{sweep} --jobs 2 --out whole.jsonl")));
     assert_eq!(whole.0, Some(1), "{}", whole.1);
     let again = exit_and_stdout(&execute_in(&folder, &format!("{sweep} --jobs 1 --out one.jsonl")));

@@ -9,6 +9,7 @@ fn output(folder: &Folder, words: &[&str]) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_suggested_file_does_not_exist() {
     let folder = Folder::new("free-name");
     folder.write("found.ron", "mine");

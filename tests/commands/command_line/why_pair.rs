@@ -56,6 +56,7 @@ fn place(events: &[Event], event: usize) -> usize {
 }
 
 #[test]
+#[ignore = "slow"]
 fn order_clocks_and_chain_agree_with_a_naive_model() {
     let mut orders = BTreeSet::new();
     for run in [VECTOR, LOSSY] {

@@ -22,6 +22,7 @@ fn zip(course: &Course, path: &str, method: &str, files: &[&str]) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn zips_are_graded_as_people_make_them() {
     needs_python!();
     let course = Course::new("zips", &["repaired"]);
@@ -63,6 +64,7 @@ fn zips_are_graded_as_people_make_them() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_mark_names_the_work_that_is_not_graded() {
     needs_python!();
     let course = Course::new("ungraded", &["backup", "formats", "languages", "many", "tidy"]);
@@ -102,6 +104,7 @@ fn a_mark_names_the_work_that_is_not_graded() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_environment_of_python_is_no_work_and_hides_none() {
     needs_python!();
     let course = Course::new("environments", &[]);

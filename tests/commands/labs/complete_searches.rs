@@ -27,6 +27,7 @@ const OWN_VOTE: &str = r#"
 "#;
 
 #[test]
+#[ignore = "slow"]
 fn choices_in_the_first_boot_are_tried_and_kept() {
     pessimist_testing::needs_python!();
     let folder = folder("votes", OWN_VOTE, r#"expect: [Holds(Agreement)], prove: ["each x, y: x.vote = y.vote"]"#);

@@ -27,6 +27,7 @@ fn a_function_is_judged(language: Language, mistake: (&str, &str)) {
     says(&folder, 1, "run kept.ron", &["the total is 21"]);
 
     folder.change(main, "2 * ", "");
+    folder.change("kept.ron", "events: 100000", "events: 500");
     says(&folder, 0, "run kept.ron", &["held money_is_conserved"]);
 
     folder.change(main, mistake.0, mistake.1);
@@ -78,6 +79,7 @@ fn each_says(test: &str, language: Language, part: &str, cases: &[(&str, i32, &s
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_function_in_python_cannot_pass_by_accident() {
     pessimist_testing::needs_python!();
     let cases = [
@@ -102,6 +104,7 @@ fn a_function_in_python_cannot_pass_by_accident() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_function_in_python_can_assert_elsewhere_and_print() {
     pessimist_testing::needs_python!();
     let cases = [

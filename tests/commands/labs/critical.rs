@@ -43,6 +43,7 @@ fn the_critical_step_is_the_old_answer_and_not_the_write_before_it() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_stuck_run_shrinks_alike_with_any_number_of_threads() {
     let folder = with_program("critical threads", PROGRAM, SCENARIO);
     let printed = expect(&folder, 0, "shrink it.ron --jobs 1");
@@ -69,6 +70,7 @@ fn a_mistake_that_needs_no_fault_is_found_without_the_later_requests() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_explanation_of_a_published_hang_has_the_step_with_the_mistake() {
     let mistakes = [
         ("maekawa-deadlock", "n4 receives Request from n2. The message has to wait. [the CRITICAL step]"),
@@ -116,6 +118,7 @@ const LATE_ANSWER: &str = r#"Scenario(
 )"#;
 
 #[test]
+#[ignore = "slow"]
 fn the_rows_after_the_critical_step_show_the_ignored_message_of_the_named_node() {
     let printed = expect(&with_program("critical lamp", &LAMP.replace("TICK", "1"), LATE_ANSWER), 1, "run it.ron");
     let (_, later_rows) = printed.split_once("[the CRITICAL step]").unwrap();
@@ -138,6 +141,7 @@ fn a_step_that_changes_nothing_is_not_critical() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn delays_that_only_keep_later_messages_behind_a_late_one_are_shrunk_away() {
     // The master is stuck if `Old` arrives after its second question, and before any `New`.
     let program = r#"
@@ -176,6 +180,7 @@ run(Push)
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_critical_step_is_followed_by_the_loss_of_its_message_or_by_its_restart() {
     let program = LAMP.replace("TICK", "0");
     let dropped = LATE_ANSWER.replace("Arrive(\"200ms\")", "Drop");

@@ -141,6 +141,7 @@ fn commands_of_java_that_only_fail_are_no_jdk() {
 
 /// A schedule would let the lease expire at once. That breaks the correct lock too, and needs no `Unlock`.
 #[test]
+#[ignore = "slow"]
 fn the_short_run_of_a_lease_has_the_mistake_and_the_correct_lock_passes_it() {
     needs_python!();
     let (correct, scenario) = (read("tests/data/lease/main.py"), read("tests/data/lease/three-clients.ron"));

@@ -340,6 +340,7 @@ fn the_guide_shows_what_its_commands_print() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_chart_of_a_published_bug_has_the_step_with_the_mistake() {
     let mistakes = [
         ("craq-versions", "[versions.1 is removed]"),

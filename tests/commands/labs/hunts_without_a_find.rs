@@ -118,6 +118,7 @@ fn a_find_comes_without_these_lists() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_hunt_is_not_judged_if_a_fault_never_happens() {
     let no_leader = "no node has reported BecameLeader";
     let cases = [

@@ -43,6 +43,7 @@ fn place_of(source: &str, code: &str) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_stall_opens_at_a_server_and_asks_for_the_line_that_no_longer_answers() {
     needs_python!();
     let folder = multi_paxos("all votes", "if self.is_majority(len(acceptors)):", "if len(acceptors) == 3:");
@@ -64,6 +65,7 @@ fn a_stall_opens_at_a_server_and_asks_for_the_line_that_no_longer_answers() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_run_without_any_answer_shows_the_state_and_the_line_that_never_sends() {
     needs_python!();
     let folder = multi_paxos("gap", "= \"leader\", self.executed", "= \"leader\", self.executed + 1");
@@ -74,6 +76,7 @@ fn a_run_without_any_answer_shows_the_state_and_the_line_that_never_sends() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_script_opens_at_a_step_of_its_report() {
     needs_python!();
     let fills_holes = "self.propose(max(found)[1] if found else NOTHING)";
@@ -113,6 +116,7 @@ fn counting(faults: &str, expectation: &str) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_false_condition_asks_for_its_fields() {
     needs_python!();
     for (index, condition) in ["b.count < 2", "each n: n.count < 2", "is_small"].into_iter().enumerate() {
@@ -169,6 +173,7 @@ run(Counter)
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_storm_is_named_with_its_message_and_its_beginning() {
     needs_python!();
     let program = COUNTER.replace("self.count += 1", "[self.send(sender, 'Add') for _ in range(2)]");

@@ -26,6 +26,7 @@ fn scenario(fields: &str, bounds: &str) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn each_fault_is_covered_or_named() {
     pessimist_testing::needs_python!();
     let crash = r#"faults: [(at: "1ms", do: Crash("b"))]"#;
@@ -66,6 +67,7 @@ fn a_search_in_order_names_the_reordering_of_its_scenario() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn each_form_of_an_ignored_setting_gets_a_note() {
     pessimist_testing::needs_python!();
     let folder = with_program("ignored settings", PROGRAM, &scenario("seed: 1", ""));

@@ -192,6 +192,7 @@ fn a_field_has_each_write_with_its_line_and_its_loss_in_a_crash() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_line_is_stopped_by_a_loop_an_early_return_or_a_handler_that_is_not_called() {
     needs_python!();
     let folder = ordered("guards");

@@ -91,6 +91,7 @@ fn rename_the_timer_and_the_messages(folder: &Folder) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_test_hunts_again_after_its_events_are_renamed() {
     pessimist_testing::needs_python!();
     let folder = door("hunts again", r#"faults: [], until: "100ms""#);

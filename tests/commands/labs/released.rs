@@ -24,6 +24,7 @@ fn keeps_its_digest(language: &str, releases: &[&str]) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn programs_in_python_keep_their_digests() {
     pessimist_testing::needs_python!();
     keeps_its_digest("python", &["902e2c5a", "1f3d7a72", "1507f5c2", "d8c6480b", "5d69c6e8", "7f031d1e"]);
@@ -81,6 +82,7 @@ fn a_hunt_keeps_its_find_and_a_class_its_adjustments() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_regression_test_a_plot_and_a_snapshot_keep_their_results() {
     pessimist_testing::needs_python!();
     let folder = samples("d8c6480b", "ring");

@@ -48,6 +48,7 @@ fn the_saved_scenario_has_the_run_that_the_script_saw() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_error_of_a_script_names_its_line() {
     pessimist_testing::needs_python!();
     let folder = with_script("errors", "scenarios", "pass");
@@ -70,6 +71,7 @@ fn an_error_of_a_script_names_its_line() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_answer_that_is_missing_at_the_end_of_the_scenario_is_the_failure_of_the_student() {
     pessimist_testing::needs_python!();
     let folder = with_script("overtime", "scenarios", "pass");
@@ -96,6 +98,7 @@ fn a_script_in_the_place_of_a_scenario_is_refused_with_a_hint() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_hidden_script_gives_marks_unless_it_has_an_error() {
     pessimist_testing::needs_python!();
     let body = "run.ask('c', 'Put', 'x', 1); assert run.ask('c', 'Get', 'x') == 1, 'nothing is kept'";

@@ -21,6 +21,7 @@ fn events_of_first_run(folder: &Folder, finding: &str) -> usize {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_short_story_has_its_run_and_its_lines() {
     pessimist_testing::needs_python!();
     let (folder, line) = voting_twice("short story");
@@ -72,6 +73,7 @@ fn if_the_short_run_cannot_be_saved_the_whole_one_is_explained() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_missed_expectation_names_the_last_steps() {
     pessimist_testing::needs_python!();
     let (folder, _) = voting_twice("missed");

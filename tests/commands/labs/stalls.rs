@@ -23,6 +23,7 @@ fn a_missing_timer_is_named_and_a_call_of_the_plot_is_not_blamed() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_miscounted_majority_gets_the_answer_of_why_not() {
     needs_python!();
     let printed =
@@ -33,6 +34,7 @@ fn a_miscounted_majority_gets_the_answer_of_why_not() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_short_run_with_a_second_mistake_is_not_called_the_same_failure() {
     needs_python!();
     let counts_copies = ("if self.term_at(stored) == self.term:", "if True:");

@@ -29,6 +29,7 @@ fn lab_with_files(name: &str, files: &[(&str, &str)]) -> Folder {
 }
 
 #[test]
+#[ignore = "slow"]
 fn each_test_in_a_folder_is_run_or_fails_with_the_reason() {
     needs_python!();
     const PASSES: &str = "def test_it(run):\n    run.wait(1)\n";

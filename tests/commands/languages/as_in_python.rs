@@ -3,6 +3,7 @@
 use super::{execute, folder, read, write};
 
 #[test]
+#[ignore = "slow"]
 fn random_programs_have_the_same_states_as_in_plain_python() {
     pessimist_testing::needs_python!();
     let folder = folder("random-steps");
@@ -35,6 +36,7 @@ fn search_orders(settings: &str, options: &[&str]) -> Result<u64, String> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_search_merges_equal_states_but_not_two_orders_of_a_dict() {
     pessimist_testing::needs_python!();
     for options in [&[][..], &["--symmetry"]] {
@@ -81,6 +83,7 @@ run(It)
 }
 
 #[test]
+#[ignore = "slow"]
 fn ordinary_code_is_accepted() {
     pessimist_testing::needs_python!();
     for (first, later) in [

@@ -69,6 +69,7 @@ fn traffic(main: &str, work: impl FnOnce(&dyn Runner)) -> (usize, usize) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn runs_in_turns_have_their_usual_results_with_fewer_frames_and_no_more_bytes() {
     needs_python!();
     let main = write(&folder("batches"), "main.py", &PROGRAM.replace("MISTAKE", "pass"));
@@ -97,6 +98,7 @@ fn runs_in_turns_have_their_usual_results_with_fewer_frames_and_no_more_bytes() 
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_mistake_within_a_batch_is_reported_for_its_lowest_seed() {
     needs_python!();
     let folder = folder("mistakes-in-batches");

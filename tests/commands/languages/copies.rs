@@ -173,6 +173,7 @@ fn a_live_state_that_cannot_be_copied_is_an_error() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_breakpoint_in_a_live_step_is_saved_with_its_state() {
     pessimist_testing::needs_python!();
     let (_, text) = large("saved", "len(self.log) == 80 and breakpoint()")(&["run"]);

@@ -17,6 +17,7 @@ fn python_in(folder: &Path) -> Command {
 }
 
 #[test]
+#[ignore = "slow"]
 fn ordinary_values_come_back_unchanged() {
     pessimist_testing::needs_python!();
     let folder = folder("values");

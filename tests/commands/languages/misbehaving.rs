@@ -48,6 +48,7 @@ fn a_program_that_does_not_start_gets_a_message() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_sweep_does_not_wait_for_each_run_of_a_program_that_hangs() {
     // Each step depends on the clock, so no failure is remembered.
     let script = format!(

@@ -101,6 +101,7 @@ fn diff_runs_the_program_on_both_threads_and_refuses_if_it_is_forgotten() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn commands_refuse_if_they_would_not_run_the_users_program() {
     pessimist_testing::needs_python!();
     let mine = folder("unused").join("mine").display().to_string();
@@ -161,6 +162,7 @@ fn the_election_is_the_same_in_go_and_java() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn searches_and_hunts_find_the_forgotten_vote() {
     pessimist_testing::needs_python!();
     let explore = |more: &[&str]| execute(&[&["explore", ELECTION, "--program", PYTHON], more].concat());

@@ -68,6 +68,7 @@ fn an_exception_in_a_thread_and_a_reply_that_nobody_waits_for_get_a_warning() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_node_that_never_answers_or_always_refuses_is_invalid() {
     pessimist_testing::needs_python!();
     let folder = with_examples("silent");

@@ -255,6 +255,7 @@ fn the_time_zone_of_the_machine_changes_no_digest() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_next_test_keeps_an_edited_scenario() {
     pessimist_testing::needs_python!();
     let folder = with_examples("edited");

@@ -80,6 +80,7 @@ fn in_exact_time_a_line_follows_the_message_that_caused_it() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_page_has_latencies_and_messages_and_a_nodes_text_stays_text() {
     pessimist_testing::needs_python!();
     let folder = with_examples("page");

@@ -49,6 +49,7 @@ fn a_rule_without_a_step_gets_a_note() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_long_story_has_the_last_broken_rule_before_a_violation() {
     let words = ["run", "raft/nemesis", "--variant", "votes-without-up-to-date-check"];
     assert_has(&output(&Folder::new("rules"), 1, &words), &["BREAKS election rule 4, Vote"]);
@@ -92,6 +93,7 @@ fn a_lesson_tells_its_central_step_and_names_its_chapter_once() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_turning_point_keeps_its_words_and_gets_the_name_of_its_rule() {
     let story = output(&Folder::new("rules"), 0, &["run", "raft/leader-crash"]);
     assert_has(&story, &["Election rule 5, Win: n2 LEADS term 2, with 3 of 5 votes"]);

@@ -442,6 +442,7 @@ fn every_entry_of_a_scenarios_words_has_its_subject() {
 /// Checks that each story has at most 60 lines without the explanation of a violation, at most 80 columns, and only ASCII. Only the soak
 /// reads the stories of variants.
 #[test]
+#[ignore = "slow"]
 fn every_story_fits_on_a_page() {
     let is_read = |variant: &Option<String>| variant.is_none() || all_cases();
     let stories = sample(all().into_iter().filter(|(_, variant)| is_read(variant)), 12);

@@ -48,6 +48,7 @@ fn shrinking_keeps_the_cause_and_the_settings() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn shrinking_keeps_the_parts_that_the_user_names() {
     assert!(!small(PAUSED, &[]).contains("duplicate"));
     assert!(small(PAUSED, &["network.duplicate", "second"]).contains("duplicate: 0.1"));

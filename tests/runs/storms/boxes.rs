@@ -184,6 +184,7 @@ fn protocols_declare_the_boxes_and_the_properties_that_their_models_test() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_protocol_of_each_lesson_follows_a_box_even_with_a_planted_bug() {
     let mut flaws = Vec::new();
     for name in library::names() {

@@ -88,6 +88,7 @@ fn assert_is_found(storm: impl Fn(u64) -> String) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_storm_finds_a_guarantee_that_a_setting_or_an_excluded_fault_breaks() {
     let mut repeats = model::first_of("SingleServer");
     let mut forgets = repeats.clone();

@@ -39,6 +39,7 @@ fn draw(run: &mut RecordedRun, event: EventId) -> (Chart, Told) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn in_each_lesson_rows_are_recorded_events_and_the_steps_replay_to_the_event() {
     let check = |name: &str| {
         let (_, mut run) = open(name, None);

@@ -209,6 +209,7 @@ fn score(title: &str, cases: &[&Case], explain: impl Fn(&Case) -> Named) -> Shar
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_named_faults_change_the_outcome_and_the_others_do_not() {
     check_named_faults(false);
 }

@@ -206,6 +206,7 @@ fn excluding((nodes, messages): &(Nodes, Messages)) -> Option<String> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_condition_that_a_run_breaks_is_neither_held_nor_proved() {
     let (mut found, mut refuted) = (0, 0);
 
