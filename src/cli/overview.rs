@@ -22,9 +22,14 @@ pub fn template(grammar: &clap::Command) -> String {
     let indent = longest + 4;
     let mut text = "{about-with-newline}\n{usage-heading} {usage}\n".to_owned();
     for (heading, names) in GROUPS {
-        text += &format!("\n{header}{heading}:{header:#}\n");
         // A build can leave out commands.
-        for command in names.iter().filter_map(|name| grammar.find_subcommand(name)) {
+        let commands: Vec<&clap::Command> = names.iter().filter_map(|name| grammar.find_subcommand(name)).collect();
+        if commands.is_empty() {
+            continue;
+        }
+
+        text += &format!("\n{header}{heading}:{header:#}\n");
+        for command in commands {
             let about = command.get_about().map(ToString::to_string).unwrap_or_default();
             let about = wrap(&about, COLUMNS - indent, COLUMNS - indent).join(&format!("\n{:indent$}", ""));
             text += &format!("  {literal}{:longest$}{literal:#}  {about}\n", command.get_name());

@@ -2,6 +2,8 @@
 //!
 //! The standard library compiles its sort, about thirty functions, again for each key. This one sorts positions instead of items, so all
 //! types and keys share it. Each comparison is an indirect call, so inner loops use the standard library.
+//!
+//! This saves code, which the live page must load, and no noticeable time of a build: see "Building" in `docs/measurements.md`.
 
 use std::cmp::Ordering;
 

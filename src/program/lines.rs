@@ -1,7 +1,7 @@
 //! Reads the usual answer of our libraries quickly: a line of JSON that begins with its effects, and has no spaces and no escapes.
 //!
 //! Effects, objects in lists and the beginnings of long lists are recognised by their bytes if they have occurred before. At anything
-//! unusual this reader gives up, and [`crate::json`] reads the line.
+//! unusual this reader gives up, and [`crate::json`] reads the line. The gain is with long logs: see "Other languages" in `docs/measurements.md`.
 
 use crate::changes::Form;
 use crate::data::Data;

@@ -17,6 +17,7 @@ use crate::error::{CliError, Exit};
 use crate::files::log_file::{LogOptions, is_log, log_command};
 use crate::files::service_log::is_service_log;
 use crate::invocation::Invocation;
+use crate::left_out;
 use crate::progress::interruptible;
 use crate::settings::SettingOptions;
 use crate::shell::is_dumb;
@@ -75,6 +76,9 @@ pub fn browse(invocation: &Invocation, ascii: bool) -> Result<Exit, CliError> {
 pub fn view(invocation: &Invocation, view: &View) -> Result<Exit, CliError> {
     let is_of_service = is_service_log(invocation, &view.which.scenario)?;
     let is_log = !is_of_service && is_log(&invocation.inputs, &view.which.scenario, &view.logs)?;
+    if (is_log || is_of_service) && !cfg!(feature = "all-commands") {
+        return Err(left_out::refusal(left_out::LOGS));
+    }
     if is_log {
         invocation.settings.refuse_for_log(&view.which.scenario)?;
     }
@@ -100,7 +104,7 @@ pub fn view(invocation: &Invocation, view: &View) -> Result<Exit, CliError> {
 fn view_log(invocation: &Invocation, view: &View) -> Result<Exit, CliError> {
     cfg_select! {
         all(feature = "tui", feature = "all-commands") => foreign_log::view_log(invocation, view),
-        _ => Err(crate::left_out::refusal(crate::left_out::LOGS)),
+        _ => Err(left_out::refusal(left_out::LOGS)),
     }
 }
 
