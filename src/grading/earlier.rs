@@ -3,10 +3,9 @@
 use super::gradebook::{Class, Entry, Gradebook, Marked, NO_TIME, Outcome, UNLISTED};
 use super::lateness::count_late_days;
 use super::roster::{cells, renamed};
-use pessimist_course::exam::Part;
 use pessimist_course::exam::examiner::Case;
-use pessimist_course::exam::memo;
 use pessimist_course::exam::oral_exam::Question;
+use pessimist_course::exam::{Part, memo};
 use pessimist_course::handing_in::listing::archive_stem;
 use serde::Deserialize;
 use serde_json::Value;

@@ -1,8 +1,7 @@
 //! The interface for a caller that keeps a world in step with real time or with a test, and adds events that happen outside of it.
 
 use crate::environment::ControlAction;
-use crate::plan::RuleId;
-use crate::plan::{Rule, Trigger};
+use crate::plan::{Rule, RuleId, Trigger};
 use crate::rules::triggers::{Firing, RuleState};
 use crate::world::World;
 use pessimist_node::{EventId, LocalSpan, Node, NodeId, OperationId, SimTime};

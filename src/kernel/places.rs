@@ -20,7 +20,7 @@ impl<N: Node> World<N> {
         self.locating = Some(Box::new((events, Locator::for_steps())));
     }
 
-    /// Returns the steps that a world has kept since [`start_keeping_steps`].
+    /// Returns the steps that a world has kept since [`World::start_keeping_steps`].
     pub fn kept_steps(self) -> Vec<KeptStep> {
         self.locating.map(|locating| locating.1.into_steps()).unwrap_or_default()
     }

@@ -11,13 +11,10 @@ use pessimist_explore::sweep::{Tally, Trouble, sweep_in_order};
 use pessimist_explore::{Conclusion, Repeatable};
 #[cfg(feature = "programs")]
 use pessimist_program::Program;
-use pessimist_report::comes_up;
 use pessimist_report::diagram::Drawing;
-use pessimist_report::{Film, Filmed, unfinished_run};
-use pessimist_scenario::{BRANCH_HEADING, };
-use pessimist_scenario::{RecordedRun, Session};
-use pessimist_trace::{Digest, Lines, MOST_DRAWN};
-use pessimist_trace::{Tree, event_text};
+use pessimist_report::{Film, Filmed, comes_up, unfinished_run};
+use pessimist_scenario::{BRANCH_HEADING, RecordedRun, Session};
+use pessimist_trace::{Digest, Lines, MOST_DRAWN, Tree, event_text};
 use serde::Deserialize;
 use serde_json::{Value, json};
 
@@ -267,7 +264,8 @@ impl Desk {
         });
         let effects = opened.session.trace().facts().filter(|(.., fact)| matches!(fact, Fact::Effect { .. })).count();
         let mut by_hand = scenario.plan.rules.iter().zip(0..).filter(|(rule, _)| !given_labels.contains(&rule.label));
-        let has_idle_deed = by_hand.any(|(_, id)| opened.session.whole_simulation().is_none_or(|it| it.applied(id) == 0));
+        let has_idle_deed =
+            by_hand.any(|(_, id)| opened.session.whole_simulation().is_none_or(|it| it.applied(id) == 0));
         let answer = json!({
             "hasIdleDeed": has_idle_deed,
             "run": self.runs.len(),

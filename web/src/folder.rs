@@ -2,13 +2,15 @@
 
 use pessimist::scenario::{Registry, Scenario};
 use pessimist_condition::Condition;
-use pessimist_course::{Command, FilesInMemory, Finding, PROGRAM_CONDITIONS, PublicTest, Settings, Tested, Tester, assignment_tests, version_record, with_files_in_memory};
-use pessimist_course::exam::origins::changed_scenarios;
-use pessimist_course::exam::origins::copied_scenarios;
+use pessimist_course::exam::origins::{changed_scenarios, copied_scenarios};
+use pessimist_course::{
+    Command, FilesInMemory, Finding, PROGRAM_CONDITIONS, PublicTest, Settings, Tested, Tester, assignment_tests,
+    version_record, with_files_in_memory,
+};
 use pessimist_explore::proof::{Prover, Verdict};
 use pessimist_program::{Program, locked};
 use pessimist_report::proof::ProofReport;
-use pessimist_scenario::{conditions_in, };
+use pessimist_scenario::conditions_in;
 use serde_json::{Value, json};
 use std::path::Path;
 use std::sync::{Arc, Mutex};

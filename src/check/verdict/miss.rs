@@ -14,7 +14,7 @@ pub enum Miss {
     NeverHappened,
     /// The run gave the claim nothing to judge, or the judge found no answer.
     Unjudged,
-    /// The claim's condition has lacked a value or a fact. Another run can supply it: see [`needs`](crate::needs).
+    /// The claim's condition has lacked a value or a fact. Another run can supply it: see [`Judge::needs`].
     NoEvidence,
     /// A fault had to wait for a leader, so the run ends before the claim's moment or deadline.
     Postponed,

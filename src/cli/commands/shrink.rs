@@ -22,8 +22,7 @@ use pessimist_explore::{
 };
 #[cfg(feature = "all-commands")]
 use pessimist_maelstrom::with_listed_delays;
-use pessimist_node::EventId;
-use pessimist_node::SimSpan;
+use pessimist_node::{EventId, SimSpan};
 use pessimist_report::with_variant;
 use pessimist_scenario::{Change, CheckedRun, Failure, Scenario, count_faults_from_start};
 use pessimist_trace::{count_of, grouped, hung};

@@ -12,8 +12,7 @@ use pessimist_kernel::{
 use pessimist_node::{ClockChange, Cluster, Datum, DiskMode, FactKind, LocalSpan, Node, Op, Retry, SimSpan};
 use pessimist_protocols::{postcards, raft, single_server, two_generals};
 use pessimist_scenario::{RecordedRun, Run, Scenario, Session, library};
-use pessimist_trace::hung;
-use pessimist_trace::{COLUMNS, Lines, Trace};
+use pessimist_trace::{COLUMNS, Lines, Trace, hung};
 use std::sync::Arc;
 
 pub(crate) fn rule(label: &str, trigger: Trigger, after: Option<Law>, action: Action) -> Rule {

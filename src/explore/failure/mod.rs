@@ -206,7 +206,7 @@ pub fn is_endless(over: StopReason) -> bool {
 }
 
 /// Returns the violations that were detected during the run and make it a failure: those of promises that the
-/// scenario expects to hold. If the scenario expects nothing, [`is_required_by_default`] decides.
+/// scenario expects to hold. If the scenario expects nothing, [`Judge::is_required_by_default`] decides.
 pub fn unexpected<'a>(scenario: &'a Scenario, judge: &'a Judge) -> impl Iterator<Item = &'a Violation> {
     judge.violations().filter(move |violation| {
         let held = |claim: &Claim| matches!(claim, Claim::Holds(named) if named.parts().contains(&violation.promise));

@@ -11,11 +11,11 @@ use std::sync::Arc;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Fate {
     Lost,
-    /// It stays in flight until it is [released](release).
+    /// It stays in flight until it is [released](World::release).
     Held,
     /// It arrives twice, at once.
     Doubled,
-    /// It arrives, and a copy can be [released](release) later.
+    /// It arrives, and a copy can be [released](World::release) later.
     Copied,
 }
 
@@ -27,7 +27,7 @@ impl<N: Node> World<N> {
         (is_next && !envelope.lost && envelope.from != envelope.to).then_some(envelope.send)
     }
 
-    /// Decides about the [next arrival](next_arrival), which must exist.
+    /// Decides about the [next arrival](World::next_arrival), which must exist.
     pub fn decide(&mut self, fate: Fate) {
         let Some((due, Job::Deliver(mut envelope))) = self.queue.pop() else {
             unreachable!("a message arrives next")

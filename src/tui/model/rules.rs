@@ -4,8 +4,7 @@ use super::Model;
 use crate::rules::{BoxText, ReadBoxes, Relevance, RuleLine, StepRules};
 use pessimist_explain::distinct;
 use pessimist_node::{EventId, Rule, RuleBox, RuleUse, SharedSort};
-use pessimist_scenario::Scenario;
-use pessimist_scenario::Shown;
+use pessimist_scenario::{Scenario, Shown};
 
 /// The boxes of rules, and the state of their panel.
 #[derive(Default)]

@@ -3,8 +3,7 @@
 use super::ours::SOURCES;
 use super::read;
 use pessimist::program::Language;
-use pessimist_course::SourceText;
-use pessimist_course::{AssignmentFolder, TEMPLATE};
+use pessimist_course::{AssignmentFolder, SourceText, TEMPLATE};
 use pessimist_grading::similarity::{References, compare};
 use regex::Regex;
 

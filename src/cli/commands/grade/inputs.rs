@@ -10,10 +10,9 @@ use crate::output::message;
 use pessimist_course::assignments::Assignment;
 use pessimist_course::exam::memo;
 use pessimist_course::{AssignmentFolder, OWN_PREFIX, Sources};
-use pessimist_grading::{Class, LateRule, Roster, name_of};
 use pessimist_grading::{
-    HandedIn, Submission, Unmarked, add_doubts, add_gradescope, add_unmarked, describe_deadline, gradescope_metadata,
-    renamed, withhold_others,
+    Class, HandedIn, LateRule, Roster, Submission, Unmarked, add_doubts, add_gradescope, add_unmarked,
+    describe_deadline, gradescope_metadata, name_of, renamed, withhold_others,
 };
 use pessimist_scenario::nearest;
 use pessimist_trace::shown;

@@ -27,10 +27,10 @@ use pessimist_course::handing_in::CASE;
 use pessimist_explore::in_parallel;
 use pessimist_explore::sweep::Part;
 use pessimist_grading::{
-    Bases, Cases, ClassEvidence, ClassGrader, Copies, Evidence, Graded, Submission, Unmarked, WholeGrading,
-    create_private_files, default_work_folder, is_in_part, keep_private, own_program,
+    Bases, BuiltOnce, Cases, ClassEvidence, ClassGrader, Copies, Evidence, Graded, Grader, Marked, Moment,
+    Submission, Unmarked, WholeGrading, create_private_files, deadline, default_work_folder, is_in_part,
+    keep_private, own_program,
 };
-use pessimist_grading::{BuiltOnce, Grader, Marked, Moment, deadline};
 use pessimist_trace::files::add_file;
 use pessimist_trace::{count_of, shown};
 use reports::{code_of, given_code, references, try_reports};

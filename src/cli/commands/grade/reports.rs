@@ -11,13 +11,12 @@ use crate::output::{message, print};
 use pessimist_course::assignments::Assignment;
 use pessimist_course::handing_in::replays::REPLAYS;
 use pessimist_course::starter_crate::{self, Source};
-use pessimist_course::{AssignmentFolder, is_program, program_sources};
-use pessimist_course::{Reference, SourceText};
+use pessimist_course::{AssignmentFolder, Reference, SourceText, is_program, program_sources};
 use pessimist_grading::similarity::{References, Similarity, compare};
 use pessimist_grading::{
-    CanvasImport, Graded, MoodleImport, Record, changed_points, earlier_memos, keep_earlier_marks, replay_files,
+    CanvasImport, Gradebook, Graded, Grader, Marked, MoodleImport, Record, Report, changed_points, earlier_memos,
+    keep_earlier_marks, replay_files, rust_files,
 };
-use pessimist_grading::{Gradebook, Grader, Marked, Report, rust_files};
 use pessimist_trace::{count_of, shown};
 use std::collections::BTreeMap;
 use std::fs;

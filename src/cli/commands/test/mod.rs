@@ -12,8 +12,7 @@ use crate::output::{CommandPrinter, message, print};
 use crate::shell::quoted;
 use clap::Args;
 use pessimist_check::Ruling;
-use pessimist_course::exam::origins::changed_scenarios;
-use pessimist_course::exam::origins::copied_scenarios;
+use pessimist_course::exam::origins::{changed_scenarios, copied_scenarios};
 use pessimist_course::{
     AssignmentFolder, Command, Hints, PROGRAM_CONDITIONS, PublicTest, SETTINGS, Settings, Tested, Tester,
     assignment_tests, has_hidden_tests, is_program, misnamed_files, own_tests, sheet_tests,

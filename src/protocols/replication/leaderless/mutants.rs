@@ -1,8 +1,9 @@
 //! Common mistakes in leaderless stores, made on purpose.
 
 use super::says::content;
-use super::{ABD, QUORUMS, SIBLINGS, SLOPPY, store_rule};
-use super::{Client, Config, Held, Leaderless, Msg, Replica, Versions, Write};
+use super::{
+    ABD, Client, Config, Held, Leaderless, Msg, QUORUMS, Replica, SIBLINGS, SLOPPY, Versions, Write, store_rule,
+};
 use crate::mutant::{self, Mutation};
 use crate::settings::settings_with_bug;
 use crate::versions::Siblings;

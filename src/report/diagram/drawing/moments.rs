@@ -7,8 +7,7 @@ use crate::diagram::telling::tables;
 use crate::moments::booted;
 use pessimist_explain::{Beat, Scene, Sign, is_repair};
 use pessimist_node::{EventId, Fact, Fault, Outcome};
-use pessimist_scenario::Scenario;
-use pessimist_scenario::{Shown, ShownMoment};
+use pessimist_scenario::{Scenario, Shown, ShownMoment};
 use pessimist_trace::count_of;
 use std::cmp::Reverse;
 

@@ -23,8 +23,7 @@ use pessimist_check::{Claim, Miss, Ruling, Since};
 use pessimist_explain::{Beat, Caption, CaptionKind, Chart, ChartRequest, Importance, Sign};
 use pessimist_kernel::{CalmSettings, Plan, running_on};
 use pessimist_node::{EventId, Fault, SimTime};
-use pessimist_trace::plain;
-use pessimist_trace::{EventKind, Trace};
+use pessimist_trace::{EventKind, Trace, plain};
 use std::sync::Arc;
 
 /// Number of calm ends that a prefix gets. Our choice: two extreme timings, and four random ones.
