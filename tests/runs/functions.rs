@@ -2,7 +2,9 @@
 
 use pessimist::node::{ConditionFunction, Ctx, GlobalState, Node, NodeId, SortedSet, node_value};
 use pessimist::scenario::{Registry, Scenario};
+use pessimist_node::SimTime;
 use pessimist_testing::assert_has;
+use pessimist_trace::Lines;
 use std::collections::BTreeSet;
 
 node_value! {
@@ -69,6 +71,22 @@ fn only_the_last_state_counts_at_the_end() {
     assert!(!verdict(r#"Eventually(that: "money_is_conserved", after: End)"#).0);
     assert!(verdict(r#"Eventually(that: "ann.balance + ben.balance = 21", after: End)"#).0);
     assert!(!verdict(r#"Eventually(that: "ann.balance + ben.balance = 19", after: End)"#).0);
+}
+
+#[test]
+fn a_recorded_run_judges_a_condition_up_to_its_end_as_a_sweep_does() {
+    // The last event is the arrival of the coin, and the crash is planned for later.
+    let text = r#"Scenario(protocol: Bank(), cluster: {"account": ["ann", "ben"]}, faults: [(at: "2s", do: Crash("ann"))], until: "2s",
+        expect: [Always("time < 900ms or ann.balance > 50")])"#;
+    let mut scenario = Scenario::parse("bank", text, None).unwrap();
+    scenario.plan.until = SimTime(1_000_000_000);
+    let runner = Registry::empty().with::<Bank>("Bank").prepare(&scenario).unwrap();
+
+    let swept = runner.judge(0).unwrap();
+    let recorded = runner.open(0, Lines::None, &mut |_, _| true).unwrap();
+    for judge in [&swept.judge, &recorded.judge] {
+        assert_has(&judge.verdict(&scenario.expect[0].claim, swept.end).text, &["is false at 1.000"]);
+    }
 }
 
 #[test]

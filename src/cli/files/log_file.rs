@@ -69,7 +69,8 @@ pub fn is_log(inputs: &InputFiles, name: &str, options: &LogOptions) -> Result<b
 fn is_log_text(text: &str) -> bool {
     cfg_select! {
         feature = "all-commands" => pessimist_import::vector_log::is_log_text(text),
-        _ => false,
+        // Our own export for ShiViz begins with a regular expression.
+        _ => text.starts_with("(?<"),
     }
 }
 

@@ -65,6 +65,7 @@ pub fn is_service_log(invocation: &Invocation, name: &str) -> Result<bool, CliEr
 fn has_event(text: &str) -> bool {
     cfg_select! {
         feature = "all-commands" => text.lines().any(pessimist_import::service_log::is_event),
-        _ => false,
+        // This is enough to point to `pessimist` itself.
+        _ => text.contains(r#""fact":"#),
     }
 }

@@ -85,7 +85,7 @@ impl Instants {
 /// Formats a length of time of a minute or more: `2 days 12 h`, `5 min 30.5 s`. Returns `None` for shorter ones. Multiples of `step`
 /// nanoseconds are exact; others are rounded.
 pub fn long_span(span: SimSpan, step: u64) -> Option<String> {
-    let rounded = (span.0 + step / 2) / step * step;
+    let rounded = span.0.saturating_add(step / 2) / step * step;
     (rounded >= MINUTE).then(|| parts(rounded, ["day", "h", "min", "s"], false))
 }
 
