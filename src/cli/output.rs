@@ -54,7 +54,7 @@ pub fn medium(color: Color, is_ascii: bool) -> Medium {
 /// Prints a line to standard error. Unlike `eprintln!`, it does not panic if that is closed or full.
 macro_rules! message {
     ($($arguments:tt)*) => {{
-        $crate::progress::make_room(false);
+        crate::progress::make_room(false);
         let _ = std::io::Write::write_fmt(&mut std::io::stderr(), format_args!("{}\n", format_args!($($arguments)*)));
     }};
 }
