@@ -38,7 +38,7 @@ pub fn template(grammar: &clap::Command) -> String {
     text + &format!("\n{header}Options:{header:#}\n{{options}}{{after-help}}")
 }
 
-/// Returns the reason why a name is no command, if Pessimist has this command and this build leaves it out.
+/// Returns the refusal for a command that this build leaves out; `None` for any other name.
 pub fn why_left_out(grammar: &clap::Command, name: &str) -> Option<String> {
     let is_ours = GROUPS.iter().any(|(_, names)| names.contains(&name));
     let is_left_out = is_ours && grammar.find_subcommand(name).is_none();

@@ -6,7 +6,7 @@ const SECOND: u64 = 1_000_000_000;
 
 struct Unit {
     nanos: u64,
-    /// The names for one and for several in a written duration; `None` if the unit is only read.
+    /// The singular and the plural that we write; `None` if we only read this unit.
     written: Option<[&'static str; 2]>,
     /// All names that are read.
     names: &'static [&'static str],

@@ -76,7 +76,7 @@ impl Judge {
         &self.hindsight
     }
 
-    /// Returns them for the caller to fill in.
+    /// Returns the findings of longer runs, for the caller that has made those runs to fill in.
     pub fn hindsight_mut(&mut self) -> &mut Hindsight {
         &mut self.hindsight
     }

@@ -65,7 +65,7 @@ pub fn is_service_log(invocation: &Invocation, name: &str) -> Result<bool, CliEr
 fn has_event(text: &str) -> bool {
     cfg_select! {
         feature = "all-commands" => text.lines().any(pessimist_import::service_log::is_event),
-        // This is enough to point to `pessimist` itself.
+        // This build cannot read such a log. A rough test is enough to say that `pessimist` can.
         _ => text.contains(r#""fact":"#),
     }
 }

@@ -1,4 +1,4 @@
-//! Recognizes the copies of submissions in a folder of marks. They are no work of the student who has that folder, and run only confined.
+//! Recognizes the copies of submissions in a folder of marks. They must run confined, and are never graded as new work.
 
 use std::path::{Path, PathBuf};
 
