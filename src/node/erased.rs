@@ -17,7 +17,7 @@ use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
 /// The operations of a value whose type is erased.
-#[expect(missing_docs, reason = "the methods are those of the traits of a value")]
+#[allow(missing_docs, reason = "the methods are those of the traits of a value")]
 pub trait AnyValue: Any + Debug + Send + Sync {
     fn equals(&self, other: &dyn Any) -> bool;
     fn compare(&self, other: &dyn Any) -> Ordering;
