@@ -268,14 +268,16 @@ impl Judge {
         let clock = |step: &Step| Instants::until(end).clock(step.time.max(from.time)).trim_start().to_owned();
         let words = self.condition_words(that);
         if let Some(broken) = steps.iter().find(|step| step.holds == Some(false)) {
-            let event = broken.event.max(from.event);
-            let is_false = format!("is false at {} ({event})", clock(broken));
+            // After the last event only time passes, so no event is to blame.
+            let event = (broken.time <= self.history.now().time).then(|| broken.event.max(from.event));
+            let place = event.map_or("the end of the run".to_owned(), |event| event.to_string());
+            let is_false = format!("is false at {} ({place})", clock(broken));
             let text = match words {
                 Some(words) => format!("\"{words}\" {is_false}"),
                 None if broken.values.is_empty() => format!("{that} {is_false}"),
                 None => format!("{that} {is_false}: {}", broken.values),
             };
-            return Finding::missed(Miss::False(event), text, Some(event));
+            return Finding::missed(Miss::False(event), text, event);
         }
         if let Some(dispute) = self.dispute_about(that) {
             return Finding::undecided(format!("{}: {dispute}", words.unwrap_or(that)));

@@ -55,7 +55,7 @@ fn a_missed_claim_has_its_reason_as_data() {
     let mut judge = Judge::new(cluster()).following(&[Arc::new(condition("x = 9", &cluster()).unwrap())]);
     tell_all(&mut judge, "c1 puts #0 1 \n n1 holds 1 \n n1 boots \n n1 holds 2 \n mark calm \n n1 boots");
     let reason = |claim: Claim| judge.miss(&claim, SimTime(1_000_000_000));
-    assert_eq!(reason(always("x = 9", None)), Some(Miss::False(EventId(4))));
+    assert_eq!(reason(always("x = 9", None)), Some(Miss::False(Some(EventId(4)))));
     assert_eq!(reason(always("x = 9", Some("storm"))), Some(Miss::NeverHappened));
     assert_eq!(reason(Claim::Not(Box::new(always("x = 9", None)))), None);
     let eventually = |label: &str| Claim::Eventually {

@@ -94,7 +94,7 @@ impl Judge {
     pub fn deciding_event(&self, claim: &Claim, end: SimTime) -> Option<EventId> {
         match claim {
             Claim::Always(_) | Claim::Eventually { .. } => match (claim, self.miss(claim, end)?) {
-                (_, Miss::False(event)) => Some(event),
+                (_, Miss::False(event)) => event,
                 (Claim::Eventually { that, .. }, Miss::NotReached(_)) => self.turning_point(that),
                 _ => None,
             },

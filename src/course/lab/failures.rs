@@ -204,7 +204,7 @@ impl Lab {
         }
 
         let (focus, until) = match (judged.judge.miss(claim, judged.end), missed_between(opened, claim)) {
-            (Some(Miss::False(event)), _) => (add_chart(opened.session.as_mut(), event, finding), event),
+            (Some(Miss::False(Some(event))), _) => (add_chart(opened.session.as_mut(), event, finding), event),
             (_, Some((_, until))) if self.effort > 0 => {
                 let focus = first_deviation(opened, claim, recovery.and_then(Recovery::turning_point), until);
                 self.add_diagram(opened.session.as_mut(), focus, until, finding);

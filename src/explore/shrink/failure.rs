@@ -79,7 +79,7 @@ impl Sought {
         let is_about_the_end = match &subject {
             Subject::Broken(property) if definition_of(*property).is_broken_while_unfinished => true,
             Subject::Broken(property) => judge.violation(*property).is_some_and(|it| !judge.is_momentary(&it)),
-            Subject::Missed(claim) => !matches!(judge.miss(claim, end), Some(Miss::False(_))),
+            Subject::Missed(claim) => !matches!(judge.miss(claim, end), Some(Miss::False(Some(_)))),
             Subject::Panic(_) => false,
         };
         let anomaly =
@@ -195,7 +195,7 @@ impl Subject {
             }
             Subject::Missed(claim) => {
                 let miss = judge.miss(claim, end)?;
-                let event = if let Miss::False(event) = miss { Some(event) } else { None };
+                let event = if let Miss::False(event) = miss { event } else { None };
                 Some((Shape { is_final: event.is_some(), miss: Some(discriminant(&miss)) }, Sighting { event }))
             }
             Subject::Panic(_) => None,

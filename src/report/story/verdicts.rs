@@ -316,7 +316,7 @@ pub(crate) fn breached_at(opened: &RecordedRun, claim: &Claim) -> Option<EventId
             opened.judge.is_momentary(&violation).then_some(violation.event)
         }
         always @ Claim::Always(_) => match opened.judge.miss(always, opened.session.end())? {
-            Miss::False(event) => Some(event),
+            Miss::False(event) => event,
             _ => None,
         },
         _ => None,

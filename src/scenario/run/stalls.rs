@@ -51,7 +51,7 @@ pub fn missed_between(run: &RecordedRun, claim: &Claim) -> Option<(EventId, Even
     let last = run.session.trace().ids().next_back()?;
     Some(match run.judge.miss(claim, run.session.end()) {
         Some(Miss::NotReached(event)) => (event, last),
-        Some(Miss::Late(event) | Miss::False(event)) => (EventId(0), event),
+        Some(Miss::Late(event) | Miss::False(Some(event))) => (EventId(0), event),
         _ => (EventId(0), last),
     })
 }

@@ -121,3 +121,18 @@ fn the_reason_for_a_read_shows_where_a_write_was_dropped() {
     let reason = pessimist_testing::on_one_line(&stdout(&["why", "log/late-event", "e179"]));
     assert!(reason.contains("drops Ann's ride"), "{reason}");
 }
+
+#[test]
+fn no_event_is_blamed_for_a_condition_that_only_the_time_after_the_last_one_makes_false() {
+    let story_until = |until: &str| {
+        let folder = pessimist_testing::Folder::new("stories");
+        let head = r#"title: "t", protocol: Raft(), cluster: {"replica": ["n1", "n2", "n3"]}"#;
+        folder.write("it.ron", &format!(r#"Scenario({head}, until: "{until}", expect: [Always("time < 50ms")])"#));
+        pessimist_testing::on_one_line(&folder.expect(1, &["run", "it.ron"]))
+    };
+
+    // Nothing happens between the start and the first election, after 150 ms or more.
+    let (quiet, busy) = (story_until("100ms"), story_until("1s"));
+    assert!(quiet.contains("is false at 0.100 (the end of the run)") && !quiet.contains("FALSE"), "{quiet}");
+    assert!(busy.contains("FALSE"), "{busy}");
+}
