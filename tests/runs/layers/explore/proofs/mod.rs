@@ -85,7 +85,10 @@ fn compare_paxos(model: &Paxos, stride: usize) {
     let names = |letter: char, count| {
         format!("{:?}", (1..=count).map(|number| format!("{letter}{number}")).collect::<Vec<_>>())
     };
+    // A single proposer cannot disagree with another one, and the prover refuses a condition that says nothing.
+    let agreement = r#""never p, q: p.chosen != none and q.chosen != none and p.chosen != q.chosen","#;
     let changes = [
+        (agreement, if model.proposers > 1 { agreement } else { "" }),
         (r#"["p1", "p2"]"#, &*names('p', model.proposers)),
         (r#"["a1", "a2", "a3"]"#, &*names('a', model.acceptors)),
         ("ballots: 2", &*format!("ballots: {}", model.ballots)),

@@ -148,6 +148,8 @@ impl Model for Paxos {
                 }
             }
         }
-        holds
+
+        // The first condition needs two proposers.
+        holds.split_off(usize::from(self.proposers == 1))
     }
 }
