@@ -5,7 +5,7 @@
 //! 2. `script` lists the events of that run step by step, and leaves out the steps that the failure does not need. Not every failure
 //!    happens in a script, because nothing has a duration in it. For the same reason, a protocol that acts on time gets none.
 //! 3. Steps 1 and 2 are repeated with other seeds, because another failing run may shrink further. Each repetition is a *start*.
-//! 4. If the best result is a script, two searches look for a shorter run with other steps.
+//! 4. If the best result is a script, three searches look for a shorter run with other steps.
 //! 5. Each fault of the result is left out if the failure remains without it, even if the run then has more events.
 //!
 //! A run that is stuck is first cut after its critical step, and gets its calm end back afterwards: see `timed/prefix.rs`.

@@ -8,6 +8,10 @@ use pessimist_explain::by_frequency;
 use pessimist_kernel::{Act, Cue, Question, Script};
 use pessimist_node::{Datum, LocalSpan, NodeId, Op, Retry, Transaction};
 
+/// The number of seeds that are tried for a client that chooses its first server at random. Our choice: with five servers, one of them
+/// chooses the right one in 97 % of the cases.
+const CLIENT_SEEDS: u64 = 16;
+
 impl<'a> Case<'a> {
     /// Returns changes that leave out one or two nodes of a group, or let one client take over the operations of
     /// another.
@@ -68,6 +72,15 @@ impl<'a> Case<'a> {
             );
         }
         changes
+    }
+
+    /// Returns changes of the seed, with the same purpose as [`Self::swapped_nodes`]. They also work if an operation or a setting names a node.
+    pub(super) fn other_seeds(&self) -> Vec<Simplification> {
+        let is_kept = self.reason.keep.covers(&self.scenario().tree, &["seed".to_owned()]);
+        if is_kept || !self.script.cues.iter().any(|cue| self.is_client_timeout(cue)) {
+            return Vec::new();
+        }
+        (0..CLIENT_SEEDS).map(Simplification::Seed).collect()
     }
 
     /// Returns whether a node requests an operation in the script.
@@ -146,6 +159,12 @@ impl<'a> Case<'a> {
                 let cue = |cue: &Cue| Some(Cue { act: cue.act.renamed(&name)?, ..cue.clone() });
                 self.with(tree, Script { cues: kept.filter_map(cue).collect(), ..*script })
             }
+            Simplification::Seed(seed) => {
+                let mut tree = tree.clone();
+                tree::set(&mut tree, "seed", &seed.to_string());
+                let cues = script.cues.iter().filter(|cue| !self.is_client_timeout(cue)).cloned().collect();
+                self.with(&tree, Script { cues, ..*script })
+            }
             Simplification::Without(nodes) => {
                 self.without_nodes(nodes, &|node| (!nodes.contains(&node)).then_some(node))
             }
@@ -177,7 +196,10 @@ pub(super) enum Simplification {
     /// The cue with this index is left out.
     Step(usize),
     StepKind(StepKind),
+    /// Two nodes are exchanged, and no client's timer expires.
     Swap(NodeId, NodeId),
+    /// The scenario has this seed, and no client's timer expires.
+    Seed(u64),
     Field(Vec<String>),
     Cue(usize, Cue),
     Without(Vec<NodeId>),

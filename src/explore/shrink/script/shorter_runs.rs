@@ -1,4 +1,4 @@
-//! Finds shorter runs that leaving out steps cannot reach, in two ways.
+//! Finds shorter runs that leaving out steps cannot reach, in three ways.
 //!
 //! *Small models.* A different run may fail in fewer steps. So models with the nodes of the case, or with fewer of them, are searched
 //! exhaustively for runs that break the same promise. The number of timeouts in the case is the budget. Nodes can crash only in groups in
@@ -6,6 +6,8 @@
 //!
 //! *Detours.* Every remaining step may be needed although the run takes a detour. So another possible step is inserted somewhere in the
 //! script, and then the steps that have become unnecessary are left out.
+//!
+//! *Other seeds.* The seed decides which server a client asks first. With another one, the client may not have to ask again.
 
 use super::super::reason::PreparedScenario;
 use super::super::reduce::{Tries, index_pairs, without_pair};
@@ -47,7 +49,7 @@ impl<'a> Case<'a> {
         }
     }
 
-    /// Looks for a shorter run, first in small models and then with detours.
+    /// Looks for a shorter run, first in small models, then with detours, and last with other seeds.
     pub fn shorten(&mut self, crashing_groups: &SortedSet<String>, tries: &mut Tries<'_>) {
         self.search_within(SEARCH_WORK, crashing_groups, tries);
         tries.within(DETOUR_WORK, &mut |tries| {
@@ -55,6 +57,7 @@ impl<'a> Case<'a> {
                 self.leave_out(tries);
             }
         });
+        self.change(tries, &Self::other_seeds);
     }
 
     /// Searches small models, and replaces this case if one has a shorter run. Returns whether it did.
