@@ -297,7 +297,9 @@ fn compare_and_sweep_count_the_same_seeds_of_changed_lessons() {
     let counted_seeds = |(name, option): &(&str, &str)| {
         // A lesson can refuse the option, and compare refuses a run that does not end.
         let Some(comparison) = json(format!("compare {name} {option} --values")).pop() else { return 0 };
-        let sweep = json(format!("sweep {name} {option}"));
+        let mut sweep = json(format!("sweep {name} {option}"));
+        // A comparison of measures needs no expectation, so it does not count a run whose scenario requires nothing.
+        sweep.retain(|line| line["nothing_to_judge"][0]["claim"] != "the scenario");
 
         let mut counted = 0;
         for (field, shares) in [

@@ -247,7 +247,9 @@ fn faults(rows: &[String]) -> Vec<&String> {
 }
 
 fn is_first_fault(rows: &[String], words: &str) -> bool {
-    faults(rows).first().is_some_and(|row| row.to_lowercase().contains(&words.to_lowercase()))
+    // A story names a leader with its role.
+    let plain = |row: &str| row.replace(", the leader of term 1,", "").to_lowercase();
+    faults(rows).first().is_some_and(|row| plain(row).contains(&words.to_lowercase()))
 }
 
 #[test]
