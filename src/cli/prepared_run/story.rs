@@ -128,13 +128,9 @@ impl PreparedRun {
 
     /// Returns the story. The `questions` have the user's predictions so far.
     pub fn story(&self, opened: &RecordedRun, verbose: bool, questions: &[Posed], medium: Medium) -> Printed {
-        let teller = TerminalStory { medium, ..self.terminal_story(opened) };
-        let mut story = teller.printed(&self.rulings(opened), verbose, questions);
-        for mut note in [self.assumptions_note(opened), self.early_end_note(opened.into())] {
-            note.pop_if(|last| last.is_empty());
-            story.body.extend((!note.is_empty()).then(String::new).into_iter().chain(note));
-        }
-        story
+        let paragraphs = vec![self.assumptions_note(opened), self.early_end_note(opened.into())];
+        let teller = TerminalStory { paragraphs, medium, ..self.terminal_story(opened) };
+        teller.printed(&self.rulings(opened), verbose, questions)
     }
 
     /// Returns the note on what the protocol assumes, if the run has broken a property.
@@ -181,6 +177,7 @@ impl PreparedRun {
             variant: self.variant.as_deref(),
             chapter: chapter_of(&self.called, self.variant.as_deref()).filter(|_| self.record().is_none()),
             but: &self.but,
+            paragraphs: Vec::new(),
             medium: Medium::default(),
             measures: Box::new(|| self.card(opened)),
             recovery: Box::new(|claim| self.recovery(opened, claim)),

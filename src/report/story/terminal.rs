@@ -75,6 +75,8 @@ pub struct TerminalStory<'a> {
     pub measures: Box<dyn Fn() -> String + 'a>,
     /// Searches for the step after which the run cannot meet a claim. That takes many runs, so the caller shows the progress.
     pub recovery: Box<RecoverySearch<'a>>,
+    /// The caller's paragraphs, which follow the verdicts.
+    pub paragraphs: Vec<Vec<String>>,
     pub medium: Medium,
     pub run_command: Box<RunCommand<'a>>,
     pub scenario_command: Box<ScenarioCommand<'a>>,
@@ -105,18 +107,24 @@ impl TerminalStory<'_> {
             printed.head = head.iter().flat_map(|line| wrap(line, COLUMNS, COLUMNS)).collect();
         }
 
+        let stall = self.stall(rulings, explanation.turning_point);
+        let paragraphs = [explanation.remarks.clone(), stall].into_iter().chain(self.paragraphs.clone());
+        let below: Vec<String> = paragraphs.flat_map(paragraph).collect();
+
         // The room of the diagram must not depend on predictions, because its first lines are printed before them.
         let frame = printed.clone().lines().len() - story.lines_of_predictions();
-        let left = |page: usize| page.saturating_sub(frame + 1).max(LEAST_LINES);
+        let left = |lines: usize| lines.saturating_sub(frame + 1).max(LEAST_LINES);
+        let longest_page = LONGEST_PAGE.saturating_sub(below.len());
+        let page = PAGE.min(longest_page);
         let trace = self.opened.session.trace();
         let is_brief =
             input.intro.is_some() && (trace.len() <= MOST_WHOLE as usize || tables::has_many_faults(trace));
         let room = match verbose {
             true => Room::for_all(usize::MAX),
             false => Room {
-                hinges: left(if reasons.is_empty() { PAGE } else { LONGEST_PAGE }),
-                turning_points: left(PAGE),
-                details: left(if is_brief { LESSON_PAGE } else { PAGE }),
+                hinges: left(if reasons.is_empty() { page } else { longest_page }),
+                turning_points: left(page),
+                details: left(if is_brief { LESSON_PAGE.min(page) } else { page }),
             },
         };
         let picture = self.picture(&story, &reasons, questions, rulings, room);
@@ -136,8 +144,7 @@ impl TerminalStory<'_> {
         // The author of an exercise needs the concurrent pairs. A lesson has its own words for them.
         let has_stamps = verbose || input.intro.is_none();
         let stamps = if has_stamps { stamped_events(trace, verbose) } else { Vec::new() };
-        let stall = self.stall(rulings, explanation.turning_point);
-        printed.body.extend([stamps, explanation.remarks, stall].into_iter().flat_map(paragraph));
+        printed.body.extend([paragraph(stamps), below].concat());
         (printed, picture)
     }
 

@@ -22,7 +22,7 @@ pub fn judgements(
 ) -> Vec<Judgement> {
     let mut results = rulings.to_vec();
     results.retain(|(_, verdict)| verdict.holds || !scenario.is_only_plot(&verdict.claim));
-    for result in results.iter_mut().filter(|(_, verdict)| !verdict.holds && scenario.is_plot(&verdict.claim)) {
+    for result in results.iter_mut().filter(|(ruling, it)| *ruling == Ruling::Broken && scenario.is_plot(&it.claim)) {
         // The protocol does not guarantee a property of the plot, so its violation is only shown.
         let happened = match &result.1.claim {
             Claim::Holds(property) => Claim::Violated(*property),
@@ -334,16 +334,30 @@ pub(crate) fn affirmed(claim: &Claim) -> &Claim {
 pub fn shown_violations(scenario: &Scenario, judge: &Judge) -> Vec<Violation> {
     let mut shown = failures(scenario, judge);
     // The author names the point of the scenario first.
-    let named = scenario.expect.iter().flat_map(|expectation| match affirmed(&expectation.claim) {
-        Claim::Holds(property) | Claim::Violated(property) => property.parts(),
-        _ => &[],
+    let named = scenario.expect.iter().filter_map(|expectation| match affirmed(&expectation.claim) {
+        Claim::Holds(property) | Claim::Violated(property) => Some(*property),
+        _ => None,
     });
-    for violation in named.filter_map(|property| judge.violation(*property)) {
-        if shown.iter().all(|other| other.promise != violation.promise) {
-            shown.push(violation);
+    for property in named {
+        for violation in property.parts().iter().filter_map(|part| judge.violation(*part)) {
+            if shown.iter().all(|other| other.promise != violation.promise) {
+                shown.push(violation);
+            }
+        }
+        if property.parts().len() > 1 {
+            put_told_part_first(property, judge, &mut shown);
         }
     }
     shown
+}
+
+/// The verdict on a promise with several parts tells of one of them. That part must come before the others, because the first gets the evidence.
+fn put_told_part_first(property: Property, judge: &Judge, shown: &mut [Violation]) {
+    let told = judge.violation(property).and_then(|told| shown.iter().position(|it| it.promise == told.promise));
+    let first = shown.iter().position(|it| property.parts().contains(&it.promise));
+    if let (Some(first), Some(told)) = (first, told) {
+        shown[first..=told].rotate_right(1);
+    }
 }
 
 /// Returns the violations during the run that make it fail, and the guarantees that its end breaks.

@@ -136,3 +136,21 @@ fn no_event_is_blamed_for_a_condition_that_only_the_time_after_the_last_one_make
     assert!(quiet.contains("is false at 0.100 (the end of the run)") && !quiet.contains("FALSE"), "{quiet}");
     assert!(busy.contains("FALSE"), "{busy}");
 }
+
+#[test]
+#[ignore = "slow"]
+fn the_evidence_below_a_verdict_is_about_the_part_that_it_names() {
+    let run = ["raft/nemesis", "--variant", "votes-without-up-to-date-check"];
+    let output = pessimist_testing::pessimist([&["run"], &run[..]].concat()).output().unwrap();
+    let story = pessimist_testing::on_one_line(&String::from_utf8(output.stdout).unwrap());
+
+    // This run also breaks LogMatching, but later.
+    assert!(story.contains("RaftSafety: LeaderCompleteness") && !story.contains("two logs that share"), "{story}");
+}
+
+#[test]
+fn a_planned_failure_without_evidence_is_not_called_broken() {
+    let run = ["run", "overload/cold-cache", "--but", "crash database at 1942ms"];
+    let story = String::from_utf8(pessimist_testing::pessimist(run).output().unwrap().stdout).unwrap();
+    assert!(story.contains("NOT JUDGED") && !story.contains("BROKEN"), "{story}");
+}

@@ -51,6 +51,7 @@ pub fn story(
         but: &[],
         measures: Box::new(String::new),
         recovery: Box::new(|_| None),
+        paragraphs: Vec::new(),
         medium: Medium::default(),
         run_command: Box::new(|command, _| format!("pessimist {command}")),
         scenario_command: Box::new(|command, _, _| format!("pessimist {command}")),
