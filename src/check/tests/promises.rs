@@ -66,6 +66,13 @@ fn a_vote_that_was_never_declared_is_noticed() {
 }
 
 #[test]
+fn separate_groups_of_voters_are_named_as_a_cause() {
+    let violation = broken(ElectionSafety, "n1 votes 1 n1 \n n1 leads 1 \n n2 votes 1 n2 \n n2 leads 1");
+    assert_eq!(violation.seen, ["n1 has led since e4, votes n1", "n2 has led since e6, votes n2"]);
+    assert!(violation.insight.unwrap().contains("two separate groups could each elect a leader"));
+}
+
+#[test]
 fn a_node_may_lead_the_same_term_again() {
     kept("n1 leads 1 \n n1 follows 1 \n n1 leads 1");
 }

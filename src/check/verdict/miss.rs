@@ -22,7 +22,7 @@ pub enum Miss {
     Livelock,
     /// This property, or this part of the claimed one, is violated.
     Violated(Property, EventId),
-    /// The condition of `Always` is false at this event, for the first time. `None` if that needs the time after the last event.
+    /// The condition of `Always` is false at this event, for the first time. `None` if it becomes false only after the last event.
     False(Option<EventId>),
     /// The state of `Eventually` is not reached between this event and the end of the run.
     NotReached(EventId),

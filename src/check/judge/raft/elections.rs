@@ -169,7 +169,8 @@ fn tell_election(cluster: &Cluster, leader: NodeId, since: EventId, votes: &[Vot
 fn tell_double_votes(cluster: &Cluster, double: &[(Vote, Vote)]) -> String {
     let names: Vec<&str> = double.iter().map(|(vote, _)| called(cluster, vote.voter)).collect();
     match names.as_slice() {
-        [] => "No node declared two votes: a leader needed too few votes, or counted one that no node declared."
+        [] => "No node declared two votes: either two separate groups could each elect a leader, \
+               or a leader counted a vote that no node declared."
             .to_owned(),
         [name] => format!("{name} is in both majorities: it voted twice."),
         names => format!("{} are in both majorities: they voted twice.", names.join(" and ")),
