@@ -67,6 +67,14 @@ fn a_value_that_is_repeated_after_a_restart_has_its_place_if_the_sender_remember
     kept(&[FifoDelivery], &history("n1 boots"));
 }
 
+#[test]
+fn a_remembered_delivery_that_nobody_has_broadcast_breaks_only_integrity() {
+    let history =
+        "n1 delivers 9 n1 \n n1 crashes \n n1 boots \n n1 recovers 1 0 \n n1 broadcasts 1 \n n2 delivers 1 n1";
+    broken(Integrity, history);
+    kept(&[FifoDelivery, CausalDelivery], history);
+}
+
 const ALL_DELIVER_ONE: &str = "n1 broadcasts 1 \n n1 delivers 1 n1 \n n2 delivers 1 n1 \n n3 delivers 1 n1 \n";
 
 #[test]

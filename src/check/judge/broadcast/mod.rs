@@ -142,7 +142,10 @@ impl Broadcasts {
 
         member.delivered = kept.iter().map(|(at, message)| (message.clone(), *at)).collect();
         member.repeatable.clear();
-        member.since = kept.iter().map(|(_, message)| message.clone()).collect();
+
+        // Its next broadcast cannot depend on a message that nobody has broadcast.
+        let remembered = kept.iter().map(|(_, message)| message.clone());
+        member.since = remembered.filter(|message| self.sent.contains_key(&message.content)).collect();
         member.last_sent = member.since.iter().filter(|message| message.sender() == node).cloned().collect();
         member.own = member.last_sent.iter().cloned().collect();
 
