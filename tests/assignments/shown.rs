@@ -1,6 +1,6 @@
 //! Checks that the solution passes the shrunk runs that students see for their bugs, and that these runs have no spare fault.
 
-use crate::spare_faults::{Cuts, spare_fault};
+use crate::spare_faults::{Known, spare_fault};
 use crate::{HIDDEN_SEEDS, assignment, modules, with_scenarios};
 use pessimist::check::Claim;
 use pessimist::course::{Hints, Lab};
@@ -57,7 +57,7 @@ fn needless(bug: &Registry, solution: &Registry, small: &Shrunk) -> Option<Strin
     let [wrong, correct] = [bug, solution].map(|registry| registry.prepare(&scenario).unwrap());
     // Without a correct protocol, shrinking cannot know whether a missing event needs a fault.
     let is_broken = |expected: &Expectation| matches!(expected.claim, Claim::Violated(_));
-    spare_fault(&scenario, wrong.as_ref(), Some(correct.as_ref()), Cuts::Together)
+    spare_fault(&scenario, wrong.as_ref(), Some(correct.as_ref()), Known::NoCorrectProtocol)
         .filter(|_| scenario.expect.iter().all(is_broken))
 }
 

@@ -1,4 +1,5 @@
 use super::failure::{Sought, recorded};
+use super::model::FaultModel;
 use super::reason::Reason;
 use super::timed::Timed;
 use super::{Goal, Keep, Shrunk, Stand, Tries, shrink};
@@ -107,6 +108,27 @@ fn a_fault_stays_if_a_missing_event_may_need_it() {
         !goes("Always(\"time >= 1s or Leaders = 0\")"),
         "a claim about a time can be about the fault at that time"
     );
+}
+
+#[test]
+fn the_loss_of_a_message_can_go_although_a_crash_follows_it() {
+    let prepared = |action: &str, delay: &str| {
+        let text = format!(
+            r#"Scenario(title: "T", protocol: Raft, cluster: {{"replica": ["n1", "n2", "n3"]}}, until: "1s",
+            faults: [(label: "lost", on: Message(kind: "RequestVote"), do: {action}),
+                (on: Fired("lost"), after: "{delay}", do: Crash("n1"))])"#
+        );
+        let scenario = Scenario::parse("T", &text, None).unwrap();
+        let runner = pessimist_registry::standard().prepare(&scenario).unwrap();
+        (scenario, runner)
+    };
+    let (scenario, runner) = prepared("Drop", "5ms");
+    let model = FaultModel::from_run(&scenario, runner.as_ref(), &Keep::default(), true).unwrap();
+    let allows =
+        |delay| model.allows(&recorded(prepared("Mark", delay).1.as_ref(), scenario.plan.seed).unwrap(), false);
+
+    assert!(allows("5ms"));
+    assert!(!allows("6ms"), "the crash keeps its delay");
 }
 
 /// Shrinks a stale read after a crash. The client reads its clock for the timestamp of each write.

@@ -1,6 +1,6 @@
 //! Checks that the failures of planted bugs, each thousands of events long, shrink to a short story of that bug.
 
-use super::spare_faults::{Cuts, spare_fault};
+use super::spare_faults::{Known, spare_fault};
 use super::{MUTANTS, all, missed, read, text_of};
 use pessimist::check::{Claim, Property};
 use pessimist::scenario::{Failure, Registry, Scenario};
@@ -58,7 +58,7 @@ fn shrink(
         None => "cannot take a step",
     };
     let [wrong, right] = [&small, &correct].map(|scenario| Registry::standard().prepare(scenario).unwrap());
-    let spare = spare_fault(&small, wrong.as_ref(), Some(right.as_ref()), Cuts::Each);
+    let spare = spare_fault(&small, wrong.as_ref(), Some(right.as_ref()), Known::CorrectProtocol);
     assert_eq!(spare, None, "{name} {variant} has a spare fault:\n{}", shrunk.text);
     let last = shrunk.steps.last();
     assert!(last.is_none_or(|step| step.contains("BROKEN")), "steps follow the verdict:\n{}", shrunk.text);
@@ -86,8 +86,8 @@ fn a_spare_partition_is_noticed() {
     let scenario = Scenario::parse("T", text, None).unwrap();
     let runner = Registry::standard().prepare(&scenario).unwrap();
 
-    for cuts in [Cuts::Each, Cuts::Together] {
-        assert!(spare_fault(&scenario, runner.as_ref(), None, cuts).is_some_and(|fault| fault.contains("Cut")));
+    for known in [Known::CorrectProtocol, Known::NoCorrectProtocol] {
+        assert!(spare_fault(&scenario, runner.as_ref(), None, known).is_some_and(|fault| fault.contains("Cut")));
     }
 }
 

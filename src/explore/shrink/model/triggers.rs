@@ -6,7 +6,7 @@ use crate::shrink::reason::is_once;
 use pessimist_kernel::{
     Action, FactPattern, Law, MessagePattern, NodeSelector, Pattern, Rule, RuleId, Trigger, aims_at_role,
 };
-use pessimist_node::{EventId, Fact, NodeId, Outcome, SimSpan, SimTime};
+use pessimist_node::{EventId, Fact, Fault, NodeId, Outcome, SimSpan, SimTime};
 use pessimist_trace::{EventKind, FaultRecord, OperationRecord, Trace};
 use std::mem::discriminant;
 use std::ops::RangeInclusive;
@@ -53,7 +53,10 @@ impl Check<'_> {
         };
 
         match rule.action {
-            Action::Message(_) => occasions.retain(|it| it.event == self.trace.record(fault.event).cause()),
+            // A mark that stands in for the fault of a message has no cause, only the time of the sending.
+            Action::Message(_) if fault.fault != Fault::Mark => {
+                occasions.retain(|it| it.event == self.trace.record(fault.event).cause())
+            }
             _ => occasions.retain(|occasion| self.fits_time(rule, occasion, self.time(fault.event))),
         }
         occasions
