@@ -660,7 +660,8 @@ fn a_run_and_its_recorded_history_get_the_same_verdict() {
         let (printed, code) = stdout_and_exit(&words);
         assert_eq!(code, expected, "{scenario}: {printed}");
         let own = stdout(&["run", scenario, "--seed", seed]);
-        assert_eq!(own.contains("BROKEN  Linearizable"), expected == 1, "{scenario}: {own}");
+        let verdict = if expected == 1 { "shown  Linearizable broken" } else { "held  Linearizable" };
+        assert!(own.contains(verdict), "{scenario}: {own}");
     }
 }
 
