@@ -71,7 +71,7 @@ def book_line(start: str) -> str:
 def try_scenario(machine: Machine, digest: str) -> None:
     expect(f"pessimist {VERSION}\n", machine.run("pessimist --version"))
     story = machine.run(f"pessimist run {SCENARIO}")
-    for text in ["BROKEN  ElectionSafety", digest, f"NEXT  pessimist view {SCENARIO}"]:
+    for text in ["shown  ElectionSafety broken", digest, f"pessimist view {SCENARIO}"]:
         expect(text, story)
     expect("'no such scenario'", machine.run("pessimist 'no such scenario'", status=2))
 
