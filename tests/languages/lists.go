@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"hash/crc32"
 	"math"
-	"slices"
 )
 
 type Entry struct {
@@ -35,6 +34,9 @@ func newEntry(n int) Entry {
 	return Entry{n, commands[n%len(commands)], []string{"a", "b"}, &n, Set[int]{n: {}}}
 }
 
+// clipped returns the list without spare capacity, so that append copies it. Go 1.19 has no slices.Clip.
+func clipped(list []Entry) []Entry { return list[:len(list):len(list)] }
+
 func (l *Lists) total() uint32 {
 	text, _ := json.Marshal([]any{l.Log, l.Other, l.Array, l.Boxed})
 	return crc32.ChecksumIEEE(text)
@@ -49,14 +51,14 @@ func (l *Lists) Boot() {
 
 func (l *Lists) OnShare(sender string, m Share) {
 	l.check()
-	l.Log = append(slices.Clip(l.Log), m.Entries...)
+	l.Log = append(clipped(l.Log), m.Entries...)
 	l.finish()
 }
 
 func (l *Lists) WhenTick(Tick) {
 	l.check()
 	for len(l.Log) < 24 {
-		l.Log = append(slices.Clip(l.Log), newEntry(l.Ticks+len(l.Log)))
+		l.Log = append(clipped(l.Log), newEntry(l.Ticks+len(l.Log)))
 	}
 	l.Ticks++
 	l.change(l.Ticks * 7 % len(l.Log))
