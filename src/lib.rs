@@ -127,7 +127,7 @@ pub mod course {
 
     // The macros expand to the first names. The programs that `grade` builds, and our own, need the others.
     #[doc(hidden)]
-    pub use pessimist_course::{__FactKind, Kinds, compare, facts, is_prediction};
+    pub use pessimist_course::{__FactKind, Kinds, compare, facts, is_prediction, passed_in};
     #[doc(hidden)]
     pub use {
         crate::exam_programs::{exam, examiner},
