@@ -60,7 +60,7 @@ fn a_protocol_needs_its_own_folder_and_one_other_file() {
         String::from_utf8(output.stdout).unwrap()
     };
     let story = pessimist(&["run", "letters.ron", "--no-ask"]);
-    assert!(story.contains("before it was written"), "{story}");
+    assert!(story.contains("Ben compares: the card says 4.000"), "{story}");
     let help = pessimist(&["help", "Letters"]);
     assert!(help.contains("Letters: there is no shared") && help.contains("Whether cards are answered"), "{help}");
 }
