@@ -283,7 +283,7 @@ table! {
     },
     ReliableDelivery = "if a correct node delivers a message, all correct nodes do (Hadzilacos and Toueg, 1994)" => Definition {
         lacks: "no node that stayed up delivered anything",
-        kept: |_| "each message that one delivered, all delivered".into(),
+        kept: |_| "all correct nodes delivered the same messages".into(),
         ..DELIVERY
     },
     Agreement = "no two nodes decide differently (Fischer, Lynch and Paterson, 1985)" => Definition {
@@ -348,7 +348,7 @@ table! {
         needs: &[Broadcast],
         evidence: Some(Evidence::Fact(Delivered)),
         lacks: "no node that stayed up broadcast anything",
-        kept: |_| "all broadcasts were delivered".into(),
+        kept: |_| "each broadcast of a correct node was delivered".into(),
         ..DELIVERY
     },
     Integrity = "a message is delivered at most once, and only if it was broadcast (Hadzilacos and Toueg, 1994)" => Definition {
