@@ -119,6 +119,19 @@ async function editOlderEntry() {
   await untilRunOf(/and newest$/);
 }
 
+/** The edit runs, and so changes the address, while the reload waits for its answer. The first edit makes an entry of the history. */
+async function reloadSlowly() {
+  await openProtocol();
+  for (const word of ['slow', 'slower']) {
+    await fetch('slow-down', { cache: 'no-store' });
+    await type('#code', `${pane('#code').text}, ${word}`);
+    await reloadPage();
+    await untilRunOf(new RegExp(`${word}$`));
+    await type('#code', `${pane('#code').text}, typed`);
+    await untilRunOf(/typed$/);
+  }
+}
+
 async function writeWithFullStorage() {
   await type('#code', `${pane('#code').text}${' '.repeat(9999)}`);
   expectSeen(inside('#unsaved'));
@@ -164,6 +177,7 @@ async function checkDrafts() {
   await returnToExample();
   await writeInTwoTabs();
   await editOlderEntry();
+  await reloadSlowly();
   await withFullStorage(writeWithFullStorage);
   await editLesson();
   await editLinkedLesson();

@@ -25,6 +25,9 @@ for(const kind of ['error','unhandledrejection','securitypolicyviolation'])\
 addEventListener(kind,event=>window.isLeft&&event.target.src||fetch('wrong',{method:'POST',body:kind+': '+(event.message||event.reason?.stack||event.blockedURI||event.target.outerHTML)}),true);\
 console.error=(...words)=>fetch('wrong',{method:'POST',body:words.join(' ')})</script>";
 
+/// The time that an answer takes after a request for `slow-down`. It is much longer than the page's pause in typing.
+const SLOW_ANSWER: Duration = Duration::from_millis(1500);
+
 /// Maximum duration of a visit: our choice.
 const DEADLINE: Duration = Duration::from_secs(15 * 60);
 
@@ -168,6 +171,11 @@ pub fn visit(checks: &str, scratch: &Path, wanted: &Value) -> Visit {
             ("POST", _) => {
                 wrong.push(body);
                 respond(&stream, Some(("text/plain", b"")));
+            }
+            // The request that follows waits, as on a slow network.
+            (_, "slow-down") => {
+                respond(&stream, Some(("text/plain", b"")));
+                std::thread::sleep(SLOW_ANSWER);
             }
             (_, "wanted.json") => respond(&stream, Some(("application/json", wanted.to_string().as_bytes()))),
             (_, path) if path == "recorded.html" || path.starts_with("recorded/") => {

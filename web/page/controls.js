@@ -133,6 +133,25 @@ function connectEditor() {
   $('save-code').onclick = () => saveFile(PROGRAM, panes.code.text);
 }
 
+/**
+ * Makes a reload open the last address of the page. The browser opens the one that the page had when the reload began. If the page has
+ * changed it while it waited for the answer, the state of the entry is lost too, and the visitor's own code would count as that of a link.
+ */
+function keepAddressOverReload() {
+  const key = 'pessimist last address';
+  try {
+    const last = JSON.parse(sessionStorage.getItem(key) ?? 'null');
+    const [arrival] = /** @type {PerformanceNavigationTiming[]} */ (performance.getEntriesByType('navigation'));
+    if (last && arrival.type === 'reload') history.replaceState(last.state, '', last.address);
+
+    addEventListener('pagehide', () => sessionStorage.setItem(key, JSON.stringify({ address: location.href, state: history.state })));
+    addEventListener('pageshow', () => sessionStorage.removeItem(key));
+  } catch {
+    // A browser that allows no storage keeps no draft either.
+  }
+}
+
+keepAddressOverReload();
 listScenarios();
 connectNavigation();
 connectChallenge();
