@@ -195,7 +195,7 @@ fn about_event(canvas: &Canvas<'_>, model: &Model, scene: &Scene, area: Rect, ro
         lines.push((links(scene), canvas.plain()));
     }
     if model.cone {
-        lines.push((influence(scene), canvas.bold()));
+        lines.push((influence(model, scene), canvas.bold()));
     }
     if model.cone && !model.gauges.has_stamps() {
         // The clock comes first, so that a small panel shows it too.
@@ -231,7 +231,7 @@ fn about_event(canvas: &Canvas<'_>, model: &Model, scene: &Scene, area: Rect, ro
         lines.push((stamps(model), canvas.faint()));
     }
     if !model.cone {
-        lines.push((influence(scene), canvas.faint()));
+        lines.push((influence(model, scene), canvas.faint()));
     }
 
     with_rules(canvas, scene, lines, (after_failures, after_content), area)
@@ -314,10 +314,11 @@ fn stamps(model: &Model) -> String {
     format!("Lamport {}; vector {vector}", trace.record(id).lamport())
 }
 
-/// Counts the past, future and concurrent events, without the hidden ones.
-fn influence(scene: &Scene) -> String {
+/// Counts the past, future and concurrent events. Those that a question hides are left out.
+fn influence(model: &Model, scene: &Scene) -> String {
     let Influence { past, future, concurrent } = scene.cones.counts;
-    format!("Past {past}, future {future}, concurrent {concurrent} events")
+    let ending = if model.limit() < model.events() { "so far" } else { "events" };
+    format!("Past {past}, future {future}, concurrent {concurrent} {ending}")
 }
 
 fn about_node(canvas: &Canvas<'_>, model: &Model, scene: &Scene, roomy: bool) -> Lines {
