@@ -33,7 +33,8 @@ function read() {
 function install() {
   const start = now;
   installDate();
-  installTemporal();
+  // Some builds of Node.js 26, such as that of conda-forge, have no Temporal.
+  if ('Temporal' in globalThis) installTemporal();
   Object.defineProperties(performance, {
     now: { configurable: true, writable: true, value: () => Number(read() - start) / 1e6 },
     timeOrigin: { configurable: true, value: Number((start + wallOffset) / 1000n) / 1000 },

@@ -11,12 +11,12 @@ import { Driver, EPOCH_MS, SHIM, ms } from './driver.mjs';
 
 /**
  * Starts a program and runs its first step at time zero.
- * @param {Context} context @param {'cjs' | 'mjs'} extension @param {string} source
+ * @param {Context} context @param {'cjs' | 'mjs'} extension @param {string} source @param {string[]} options Those of Node.js.
  */
-async function start(context, extension, source, seed = 1) {
+async function start(context, extension, source, seed = 1, options = []) {
   const folder = mkdtempSync(join(tmpdir(), 'pessimist-shim-'));
   writeFileSync(join(folder, `node.${extension}`), source);
-  const node = new Driver([process.execPath, `node.${extension}`], folder, seed);
+  const node = new Driver([process.execPath, ...options, `node.${extension}`], folder, seed);
   context.after(async () => {
     await node.close();
     rmSync(folder, { recursive: true });
@@ -74,6 +74,11 @@ test('Temporal reads the virtual clock', async context => {
   const { first } = await start(context, 'cjs', `
     console.log(String(Temporal.Now.instant().epochMilliseconds), String(Temporal.Now.plainDateISO('UTC')));`);
   assert.deepEqual(first, [`${EPOCH_MS} 2023-11-14`]);
+});
+
+test('a Node.js without Temporal has the virtual clock too', async context => {
+  const { first } = await start(context, 'cjs', 'console.log(typeof Temporal, String(Date.now()));', 1, ['--no-harmony-temporal']);
+  assert.deepEqual(first, [`undefined ${EPOCH_MS}`]);
 });
 
 test('Atomics.waitAsync uses virtual time', async context => {
