@@ -49,7 +49,7 @@ def stop() -> None:
 
 
 def install_interpreters() -> None:
-    """Node.js is older than the one that we require, because Node.js 26 does not start under Wine 8."""
+    """Installs Python and Node.js. We require Node.js 26, but it does not start under Wine 8, so these tests use version 22."""
     for file, package in (DRIVE / "py/python.exe", "python=3.14"), (DRIVE / "node/node.exe", "nodejs=22"):
         if not file.exists():
             subprocess.run(

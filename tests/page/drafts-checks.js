@@ -119,7 +119,7 @@ async function editOlderEntry() {
   await untilRunOf(/and newest$/);
 }
 
-/** The edit runs, and so changes the address, while the reload waits for its answer. The first edit makes an entry of the history. */
+/** A slow reload keeps an edit that changes the address meanwhile. */
 async function reloadSlowly() {
   await openProtocol();
   for (const word of ['slow', 'slower']) {

@@ -134,8 +134,10 @@ function connectEditor() {
 }
 
 /**
- * Makes a reload open the last address of the page. The browser opens the one that the page had when the reload began. If the page has
- * changed it while it waited for the answer, the state of the entry is lost too, and the visitor's own code would count as that of a link.
+ * Makes a reload open the last address of the page.
+ *
+ * While a reload waits for the server, the page goes on running and can change its address. The browser then opens the older address, and
+ * drops `history.state`. Without that state, the page would take the visitor's own code for the code of a stranger's link.
  */
 function keepAddressOverReload() {
   const key = 'pessimist last address';
